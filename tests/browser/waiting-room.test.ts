@@ -174,7 +174,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       const { page, requests } = await visit('/hall/loge', { userAgent: 'Mozilla/5.0 (compatible; Googlebot/2.1)' });
       const join = page.getByRole('button', { name: 'Join the queue' });
       await join.waitFor();
-      expect([await page.title(), requests]).toEqual([loge.name, ['GET /hall/loge']]);
+      expect([await page.title(), requests]).toEqual([expect.stringContaining(`${loge.name} (`), ['GET /hall/loge']]);
       await join.click();
       await page.getByText('People ahead of you', { exact: true }).waitFor();
     });

@@ -5,6 +5,7 @@ import type { ShopSettings, WaitingDocument, WaitingEvent } from '@seatlog/contr
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Pages } from '@seatlog/service/pages';
 import type { FastifyReply } from 'fastify';
+import { performanceName } from '@seatlog/seating-plans';
 import type { CatalogueEntry } from '../catalogue/catalogue.service.ts';
 import { describeEvent } from '../catalogue/describe-event.ts';
 import type { Configuration } from '../configuration.ts';
@@ -112,7 +113,7 @@ function withData(html: string, data: ShopSettings | WaitingDocument): string {
 /** A link preview runs no script, so it finds the name of the event only here. */
 function withTitle(html: string, [event, ...others]: readonly WaitingEvent[]): string {
   if (event === undefined || others.length > 0) return html;
-  const name = event.name.replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+  const name = performanceName(event).replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
   return html.replace(
     '<title>Seatlog</title>',
     () => `<title>${name}</title><meta property="og:title" content="${name}">`,

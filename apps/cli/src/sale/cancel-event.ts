@@ -8,6 +8,7 @@ import {
   isTransientDatabaseError,
 } from '@seatlog/booking-database';
 import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime';
+import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { findShop, requireEvent, withDatabase } from './shop-database.ts';
@@ -43,7 +44,8 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
     const money = (amount: number): string => formatMoney({ amount, currency });
     let progress = await orderRepository.readCancellation(eventId);
     let cancelled = (event.cancelledAt ?? null) !== null;
-    const plan = `Cancelling ${terminalText(event.name)} stops its sale, invalidates ${count(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${count(progress.orders, 'order')}.`;
+    const name = terminalText(performanceName(event));
+    const plan = `Cancelling ${name} stops its sale, invalidates ${count(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${count(progress.orders, 'order')}.`;
     if (options.dryRun !== true) {
       if (!cancelled) {
         context.note(plan);
@@ -57,7 +59,7 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
     const output: EventsCancelOutput = { eventId, currency, cancelled, ...progress };
     const lines = cancelled
       ? [
-          `${eventId} is cancelled: ${doneOrders} of ${count(orders, 'order')} refunded, ${money(doneAmount)} of ${money(amount)}`,
+          `${name} is cancelled: ${doneOrders} of ${count(orders, 'order')} refunded, ${money(doneAmount)} of ${money(amount)}`,
         ]
       : [plan, 'Dry run: nothing has changed.'];
     if (progress.boxOfficeAmount > 0)

@@ -5,6 +5,7 @@ import { findRunningDemo } from '@seatlog/demo';
 import { CommandError } from '@seatlog/local-stack';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
+import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
 import { table } from '../table.ts';
 import { withDatabase } from './shop-database.ts';
@@ -52,7 +53,7 @@ async function erase(
   }
   const rows = orderIds.map((orderId) => {
     const { event, name = null, email = null } = orders.find((each) => each.orderId === orderId) ?? {};
-    return [orderNumberOf(orderId), event?.name ?? '(not recorded)', name, email];
+    return [orderNumberOf(orderId), event ? performanceName(event) : '(not recorded)', name, email];
   });
   const count = `${orderIds.length} ${orderIds.length === 1 ? 'order' : 'orders'}`;
   const summary = `${isDryRun ? 'Would erase' : 'Erased'} the name, the address and the mails of ${count}.`;

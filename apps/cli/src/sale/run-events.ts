@@ -24,7 +24,7 @@ import {
   starterEvent,
 } from '@seatlog/event-files';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
-import { formatVenueTime } from '@seatlog/seating-plans';
+import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
@@ -99,6 +99,8 @@ export async function applyFiles(
 ): Promise<void> {
   const { dryRun = false } = options;
   const events = readFiles(context, files);
+  const names = new Map(events.map(({ details }) => [details.eventId, performanceName(details)]));
+  const nameOf = (eventId: string): string => names.get(eventId) ?? eventId;
   const shop = dryRun && options.data === undefined ? findShopIfAny(context) : findShop(options.data);
   const results =
     shop === null
@@ -106,7 +108,7 @@ export async function applyFiles(
       : await withDatabase(shop, async (database) => {
           const plan = () => applyEventDefinitions(database, events, { dryRun: true });
           if (dryRun) return plan();
-          if (options.yes !== true && options.json !== true) await confirmMoves(context, plan);
+          if (options.yes !== true && options.json !== true) await confirmMoves(context, nameOf, plan);
           return applyEventDefinitions(database, events);
         });
   const refused = results.flatMap(({ eventId, refusals }) => refusals.map((refusal) => `${eventId}: ${refusal}`));
@@ -114,7 +116,9 @@ export async function applyFiles(
     const isStored = !dryRun && refused.length === 0;
     const verb = isStored || outcome === 'unchanged' || outcome === 'refused' ? outcome : `would be ${outcome}`;
     const link = isStored && shop?.shopUrl ? [`${shop.shopUrl}/hall/${eventId}`] : [];
-    const details = [...changes, ...notes.map((note) => `note: ${note}`), ...link];
+    // The changes of a new event include its name and its start.
+    const name = outcome === 'changed' || outcome === 'refused' ? [nameOf(eventId)] : [];
+    const details = [...name, ...changes, ...notes.map((note) => `note: ${note}`), ...link];
     return [`${eventId}: ${verb}, ${seats.toLocaleString('en')} seats`, ...details.map((line) => `  ${line}`)];
   });
   await print(context, options, { dryRun, events: results } satisfies EventsApplyOutput, lines);

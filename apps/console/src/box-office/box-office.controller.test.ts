@@ -12,7 +12,13 @@ import { BoxOfficeController } from './box-office.controller.ts';
 const ID = '0a5fd7de-6f5c-4b0e-9c57-3f1d2c4b5a69';
 const configuration = { OPERATOR_SECRET: 'secret', BOOKING_API_URL: 'http://api.test', SHOP_URL: 'https://shop.test' };
 const STATES = ['FREE', 'HELD', 'SOLD', 'FREE', 'SOLD'];
-const event = { name: 'Gala', currency: 'EUR', revision: 1 };
+const event = {
+  name: 'Gala',
+  startsAt: new Date('2020-05-16T13:30Z'),
+  timeZone: 'Europe/London',
+  currency: 'EUR',
+  revision: 1,
+};
 const readSeats = vi.fn(async (eventId: string) =>
   'AAAAAB'.split('').map((section, at) => ({
     ...plainSeat(eventId, { section, row: '7', number: at, price: 100 * event.revision }),
@@ -48,6 +54,7 @@ async function call(path: string, payload?: object, secret = 'secret') {
 it('E21: offers the seats of a part with their states, and reads a hall again only if it has changed', async () => {
   const { seats, ...offer } = await call('sale/gala/seats');
   expect(offer).toMatchObject({ eventName: 'Gala', currency: 'EUR', parts: ['A', 'B'] });
+  expect(offer.performance).toBe('Gala (Sat 16 May 2020, 14:30)');
   expect(seats).toMatchObject(['free', 'held', 'sold', 'blocked', 'sold'].map((state) => ({ state })));
   const last = { seatId: 'gala:B-7-5', place: 'B, row 7, seat 5', row: '7', label: '5', price: 100, state: 'blocked' };
   expect((await call('sale/gala/seats?part=1')).seats).toEqual([last]);

@@ -9,7 +9,7 @@ import {
   type SeatOffer,
 } from '@seatlog/contracts';
 import { SeatLock } from '@seatlog/seat-lock';
-import { describeSeat } from '@seatlog/seating-plans';
+import { describeSeat, performanceName } from '@seatlog/seating-plans';
 import { z } from 'zod';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { requireEvent } from '../http/require-event.ts';
@@ -38,7 +38,8 @@ export class BoxOfficeController {
     @Param('eventId', { schema: eventIdSchema }) eventId: string,
     @Query('part', { schema: partSchema }) part: number,
   ): Promise<SeatOffer> {
-    const { name: eventName, currency, revision } = await requireEvent(this.catalogue, eventId);
+    const event = await requireEvent(this.catalogue, eventId);
+    const { name: eventName, currency, revision } = event;
     if (this.#hall?.eventId !== eventId || this.#hall.revision !== revision) {
       this.#hall = { eventId, revision, parts: partsOf(await this.catalogue.readSeats(eventId)) };
     }
@@ -57,7 +58,14 @@ export class BoxOfficeController {
         state: blocked && state === 'free' ? 'blocked' : state,
       };
     });
-    return { eventName, currency, maxSeats: MAX_SEATS_PER_ORDER, parts: parts.map(({ name }) => name), seats };
+    return {
+      eventName,
+      performance: performanceName(event),
+      currency,
+      maxSeats: MAX_SEATS_PER_ORDER,
+      parts: parts.map(({ name }) => name),
+      seats,
+    };
   }
 
   @Post('sale/:eventId/orders')

@@ -129,7 +129,7 @@ it('E10: keeps the mails without a mail server, and counts them', async () => {
   const { run, outcomes, registry, sent } = deliveryOf([MOVED, ENDED], {});
   await run(10);
   expect(outcomes()).toMatchObject([
-    { status: 'KEPT', message: { subject: 'New date for Jazz' } },
+    { status: 'KEPT', message: { subject: expect.stringContaining('New date for Jazz (') } },
     { status: 'SKIPPED' },
   ]);
   expect(await registry.metrics()).toContain('seatlog_mail_attempts_total{outcome="kept"} 1');

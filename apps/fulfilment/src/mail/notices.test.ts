@@ -149,7 +149,7 @@ it('E19: a move reaches each buyer who has tickets and an address, and replaces 
   await hasStatus(order, 'SENT,SENT');
   expect([await statusesOf(gone), await statusesOf(erased)]).toEqual(['SENT', '']);
   const [first, notice] = [received[0], received[3]];
-  expect(notice?.subject).toBe('New date and venue for Jazz');
+  expect(notice?.subject).toContain('New date and venue for Jazz (');
   expect(notice?.text).toMatch(
     /1 April 2999.*Red Barn.*Before: \w+,? 1 March 2999.*Blue Room.*get your money back until/s,
   );

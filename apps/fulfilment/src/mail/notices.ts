@@ -1,6 +1,6 @@
 /** The texts of the mails that follow the tickets. */
 import { formatMoney, issueKindOf, orderNumberOf } from '@seatlog/booking';
-import { formatVenueTime } from '@seatlog/seating-plans';
+import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
 import { type Content, describeEvent, greeting, linkTo, type Order, paragraph, type Shop } from './content.ts';
 import type { Block } from './layout.ts';
 import { type EndingNews, liveTickets, type MoveNews } from './news.ts';
@@ -63,7 +63,8 @@ function describeMoney({ dispute, currency }: Order, { money, amount }: EndingNe
 }
 
 /** Returns the title and the subject. That the event is cancelled matters more than the money. */
-function headlinesOf({ event: { name }, dispute }: Order, { untold, money, amount }: EndingNews): [string, string] {
+function headlinesOf({ event, dispute }: Order, { untold, money, amount }: EndingNews): [string, string] {
+  const name = performanceName(event);
   if (untold.some(({ reason }) => reason === 'EVENT_CANCELLED'))
     return ['The event is cancelled', `${name} is cancelled`];
   const hasFailed = money === 'failed' || money === 'revoked';
@@ -79,7 +80,7 @@ export function moveNotice(
   shop: Shop,
   now: Date,
 ): Content {
-  const { name, timeZone, refundableUntil } = order.event;
+  const { timeZone, refundableUntil } = order.event;
   const news = [hasNewDate ? 'date' : [], hasNewVenue ? 'venue' : []].flat().join(' and ');
   const before = [
     ...(hasNewDate ? [formatVenueTime(new Date(previous.startsAt), previous.timeZone)] : []),
@@ -102,7 +103,7 @@ export function moveNotice(
     { type: 'link', text: 'View your tickets', url: linkTo(order, shop) },
     { type: 'note', text: `Order ${orderNumberOf(order.orderId)}. Open the attachment to update your calendar.` },
   ];
-  return { subject: `New ${news} for ${name}`, blocks };
+  return { subject: `New ${news} for ${performanceName(order.event)}`, blocks };
 }
 
 /** It greets nobody, because the orders of an address can have different names. */

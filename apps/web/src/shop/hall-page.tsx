@@ -1,6 +1,7 @@
 /** The seat map, the basket and the payment. */
 import { computed, useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from './basket/basket-panel.tsx';
@@ -98,7 +99,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     return { hall, basket, payment };
   }, [plan, shop, onNewRevision]);
 
-  useTitle(turnEndsAt === null ? plan.name : texts.turnTitle(plan.name));
+  const name = performanceName(plan);
+  useTitle(turnEndsAt === null ? name : texts.turnTitle(name));
   useEffect(() => {
     isOpen.current = true;
     hall.open();

@@ -45,6 +45,8 @@ export interface OfferedSeat {
 /** `GET /api/sale/:eventId/seats?part=0`. A part is a section, or some rows of a large one. */
 export interface SeatOffer {
   readonly eventName: string;
+  /** The name with the date and time, such as `Hamlet (Sat 19 May 2035, 14:30)`. */
+  readonly performance: string;
   readonly currency: string;
   readonly maxSeats: number;
   /** The names of all parts. */

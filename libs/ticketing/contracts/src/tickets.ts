@@ -101,6 +101,8 @@ export interface DoorEvent {
   readonly eventId: string;
   readonly name: string;
   readonly when: string;
+  readonly startsAt: string;
+  readonly timeZone: string;
 }
 
 /** `GET /door/events/:id` */
@@ -129,6 +131,8 @@ export interface Found<T> {
 export interface OperatorOrder {
   readonly orderId: string;
   readonly eventName: string;
+  /** The name with the date and time, such as `Hamlet (Sat 19 May 2035, 14:30)`. */
+  readonly performance: string;
   readonly userId: string;
   readonly name: string | null;
   readonly email: string | null;

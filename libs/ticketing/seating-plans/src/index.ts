@@ -25,6 +25,7 @@ export { around, type Bounds, boundsOf, centreOf, distance, overlap } from './ge
 export { HallLayout, type LayoutRow, type LayoutSection, type PriceClass } from './hall-layout.ts';
 export { groupSeats } from './neighbours.ts';
 export { showOrganiser } from './organiser.ts';
+export { type Performance, performanceName, venueClock } from './performance-name.ts';
 export type { Area } from './scenery.ts';
 export { createSeatingPlan } from './seating-plan.ts';
 export { formatVenueTime } from './venue-time.ts';

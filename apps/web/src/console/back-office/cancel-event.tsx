@@ -1,5 +1,6 @@
 /** Cancelling an event: the dry run, the confirmation and the progress (P15). */
 import type { EventCancellation, Sale } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -15,7 +16,8 @@ interface CancelEventDialogProps {
   readonly onClose: () => void;
 }
 
-export function CancelEventDialog({ event: { eventId, name, currency }, onClose }: CancelEventDialogProps) {
+export function CancelEventDialog({ event, onClose }: CancelEventDialogProps) {
+  const { eventId, currency } = event;
   const url = `/api/sale/${eventId}/cancellation`;
   const dryRun = usePolled<EventCancellation>(url, DRY_RUN_INTERVAL_MS);
   const { post, failure } = useAction();
@@ -31,7 +33,7 @@ export function CancelEventDialog({ event: { eventId, name, currency }, onClose 
     </button>
   );
   return (
-    <Dialog title={`Cancel ${name}?`} onClose={onClose}>
+    <Dialog title={`Cancel ${performanceName(event)}?`} onClose={onClose}>
       <FailureMessage failure={failure ?? dryRun.failure} />
       <form class={styles['confirm']} onSubmit={(submit) => void cancel(submit)}>
         {dryRun.value !== null && (

@@ -4,7 +4,13 @@ import { usePolled } from '../../page/use-polled.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import { FailureMessage } from '../page.tsx';
 
-export function ExportDialog({ eventId, onClose }: { readonly eventId: string; readonly onClose: () => void }) {
+interface ExportDialogProps {
+  readonly eventId: string;
+  readonly performance: string;
+  readonly onClose: () => void;
+}
+
+export function ExportDialog({ eventId, performance, onClose }: ExportDialogProps) {
   // The page of the sale needs no secret, so this asks for it.
   const { failure } = usePolled('/api/door', null);
   const [status, setStatus] = useState('');
@@ -15,6 +21,9 @@ export function ExportDialog({ eventId, onClose }: { readonly eventId: string; r
   };
   return (
     <Dialog title="Export as CSV" onClose={onClose}>
+      <p>
+        <b>{performance}</b>
+      </p>
       <p>
         Both files have the money of the payment provider and that of the box office in separate columns. The orders
         include names and addresses.

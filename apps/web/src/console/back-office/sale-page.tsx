@@ -1,4 +1,5 @@
 import type { Sale } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
@@ -89,7 +90,13 @@ export function SalePage() {
     </>
   );
   return (
-    <Page title={`Sale of ${event.name}`} where={where} actions={actions} heading={headingOf(sale)} lead={leadOf(sale)}>
+    <Page
+      title={`Sale of ${performanceName(event)}`}
+      where={where}
+      actions={actions}
+      heading={headingOf(sale)}
+      lead={leadOf(sale)}
+    >
       <FailureMessage failure={rebuild.failure} />
       {cancellation !== null && <CancellationProgress cancellation={cancellation} currency={event.currency} />}
       {cancellation === null && <ThreeCounts sale={sale} />}
@@ -97,7 +104,13 @@ export function SalePage() {
       {money !== null && <Money sale={sale} money={money} />}
       <SaleFigures sale={sale} />
       <Attention sale={sale} />
-      {isExporting && <ExportDialog eventId={event.eventId} onClose={() => setExporting(false)} />}
+      {isExporting && (
+        <ExportDialog
+          eventId={event.eventId}
+          performance={performanceName(event)}
+          onClose={() => setExporting(false)}
+        />
+      )}
       {isCancelling && <CancelEventDialog event={event} onClose={() => setCancelling(false)} />}
     </Page>
   );

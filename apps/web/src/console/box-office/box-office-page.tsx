@@ -46,7 +46,7 @@ export default function BoxOfficePage() {
           <a href={`/sale?event=${eventId}`}>Sale</a> <b>Box office</b>
         </>
       }
-      heading={`Issue tickets for ${offer.eventName}`}
+      heading={`Issue tickets for ${offer.performance}`}
       lead="This also works for blocked seats, and before and after the online sale. No card is charged."
     >
       <FailureMessage failure={failure} />

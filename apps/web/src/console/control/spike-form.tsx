@@ -1,4 +1,5 @@
 import type { ControlRoom } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -17,7 +18,7 @@ export const isRunning = ({ spike }: ControlRoom): boolean =>
   spike !== null && ['starting', 'selling', 'checking'].includes(spike.state);
 
 /** Starts and stops `seatlog load` (L11), and empties the hall for the next spike. */
-export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
+export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }: SpikeFormProps) {
   const { post, failure } = useAction();
   const [isResetting, setResetting] = useState(false);
   const isBusy = isRunning(room);
@@ -87,7 +88,10 @@ export function SpikeForm({ room, event: { eventId, name } }: SpikeFormProps) {
       <FailureMessage failure={failure} />
       <Outcome spike={room.spike} />
       {isResetting && (
-        <Dialog title={`Reset ${name}?`} onClose={() => setResetting(false)}>
+        <Dialog
+          title={`Reset ${startsAt === undefined ? name : performanceName({ name, startsAt, timeZone })}?`}
+          onClose={() => setResetting(false)}
+        >
           <p>
             All orders of this test event are cancelled and refunded, including yours. The chart is cleared, and the
             settings stay.

@@ -6,6 +6,7 @@ import type {
   UploadedFile,
   UploadProblem,
 } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -207,13 +208,14 @@ function usePreview(upload: EventUpload): { readonly reply: Reply<EventPreview> 
 function headingOf(preview: EventPreview | null, result: EventOutcome | null): string {
   if (preview === null) return "The files can't be checked";
   const { problems, dryRun, plan } = preview;
-  if (result !== null) return `${plan?.name} is ${result.outcome === 'created' ? 'in the shop' : 'changed'}`;
+  const name = plan && performanceName(plan);
+  if (result !== null) return `${name} is ${result.outcome === 'created' ? 'in the shop' : 'changed'}`;
   if (dryRun === null) return `The files have ${countOf(problems.length, 'problem')}`;
   return {
-    created: `${plan?.name} would go on sale with ${countOf(dryRun.seats, 'seat')}`,
-    changed: `${plan?.name} would have ${countOf(dryRun.changes.length, 'change')}`,
-    unchanged: `${plan?.name} would not change`,
-    refused: `${plan?.name} can't be changed like this`,
+    created: `${name} would go on sale with ${countOf(dryRun.seats, 'seat')}`,
+    changed: `${name} would have ${countOf(dryRun.changes.length, 'change')}`,
+    unchanged: `${name} would not change`,
+    refused: `${name} can't be changed like this`,
   }[dryRun.outcome];
 }
 

@@ -35,7 +35,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
           <bdi>{buyerOf(order)}</bdi>: {statusOf(order).toLowerCase()}
         </>
       }
-      lead={`${order.eventName}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
+      lead={`${order.performance}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
     >
       <FailureMessage failure={failure} />
       {order.details?.map((line) => (
@@ -156,6 +156,9 @@ function Cancellation({ order, onChange }: PartProps) {
       <FailureMessage failure={failure} />
       {isAsking && (
         <Dialog title="Cancel this order?" onClose={() => setAsking(false)}>
+          <p>
+            <b>{order.performance}</b>
+          </p>
           <p>
             {money} The tickets become invalid, and the seats are on sale again unless they are blocked.
             {live.some(({ state }) => state === 'admitted') && <b> Guests of this order have already been admitted.</b>}

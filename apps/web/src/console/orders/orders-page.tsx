@@ -1,8 +1,9 @@
 import type { Found, OperatorOrder, OrderEvent } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { EventFinder } from '../event-finder.tsx';
 import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
-import { countOf, formatDateTime, formatStart } from '../../page/formats.ts';
+import { countOf, formatDateTime } from '../../page/formats.ts';
 import { QrCode } from '../../page/qr-code.tsx';
 import { usePolled } from '../../page/use-polled.ts';
 import { buyerOf, statusOf, totalOf } from './order-texts.ts';
@@ -46,7 +47,7 @@ function Orders({ events }: { readonly events: readonly OrderEvent[] }) {
             <option value="">All events</option>
             {events.map((event) => (
               <option key={event.eventId} value={event.eventId}>
-                {event.name}, {formatStart(event.startsAt, event.timeZone)}
+                {performanceName(event)}
               </option>
             ))}
           </select>
@@ -100,7 +101,7 @@ function OrderTable({ orders }: { readonly orders: readonly OperatorOrder[] }) {
                 <bdi>{buyerOf(order)}</bdi>
               </td>
               <td>{order.email}</td>
-              <td>{order.eventName}</td>
+              <td class={styles['performance']}>{order.performance}</td>
               <td>{order.tickets.length}</td>
               <td>{totalOf(order, order.tickets)}</td>
               <td>{statusOf(order)}</td>

@@ -1,6 +1,7 @@
 /** The page for the staff at the door. It is made for a phone. */
 import { effect, signal } from '@preact/signals';
 import type { DoorCounts, DoorEvent, DoorOrder, Found } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { csvDecimal, download } from '../../page/download.ts';
 import { formatNumber } from '../../page/formats.ts';
@@ -37,7 +38,7 @@ const listOrder = remembered('seatlog.door-list-order');
 export default function DoorPage() {
   const { value: events, failure } = usePolled<readonly DoorEvent[]>('/door/events', POLL_MS);
   const event = events?.find(({ eventId }) => eventId === chosenEventId.value);
-  useTitle('Door');
+  useTitle(event === undefined ? 'Door' : `Door of ${performanceName(event)}`);
   return (
     <main class={styles['door']}>
       <header>

@@ -1,5 +1,6 @@
 /** Shows the visitor's place in the queue. */
 import type { Place, WaitingEvent } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { formatNumber, formatStart } from '../../page/formats.ts';
 import { secondsUntil } from '../basket/countdown.ts';
 import { element, setTexts, setVisible } from './elements.ts';
@@ -40,7 +41,8 @@ export function showPlace(watcher: PlaceWatcher, event: WaitingEvent | undefined
   });
   // Crawlers keep the title that the server has given the page.
   if (view !== 'invited') {
-    document.title = `${place !== null && view === 'waiting' ? texts.tabTitle(peopleAhead(place)) : title} · Seatlog`;
+    const state = place !== null && view === 'waiting' ? texts.tabTitle(peopleAhead(place)) : title;
+    document.title = `${state} · ${event === undefined ? 'Seatlog' : performanceName(event)}`;
   }
   if (place !== null) setTexts({ updated: texts.updated(place.queue.now) });
   if (place !== null && view === 'waiting') showPosition(place, prospect);
