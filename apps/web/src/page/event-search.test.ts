@@ -5,7 +5,7 @@ const events = [
   'Les Misérables, Tuesday 1 May 2035, 18:00',
   'Les Misérables, Friday 18 May 2035, 19:30 GMT+1',
   'Winter’s Tale (歌舞伎), Friday 1 June 2035, 19:30',
-];
+].map((name) => ({ name }));
 
 it.each([
   [' ', [0, 1, 2]],
@@ -18,5 +18,36 @@ it.each([
   ['舞', [2]],
   ['hamlet may', []],
 ])('finds the events for %j', (search, found) => {
-  expect(searchEvents(events, search, String)).toEqual(found.map((index) => events[index]));
+  expect(searchEvents(events, search, ({ name }) => name)).toEqual(found.map((index) => events[index]));
+});
+
+const season = [
+  { name: 'Hamlet', startsAt: '2020-03-27T19:30-04:00' },
+  { name: 'Hamlet', startsAt: '2020-04-03T07:30-04:00' },
+  { name: 'Amadeus', startsAt: '2020-03-04T19:30-05:00' },
+  { name: '2:22, open 24/7', startsAt: '2021-07-30T17:30-04:00' },
+].map((event) => ({ ...event, timeZone: 'America/New_York' }));
+
+it.each([
+  [['2020-03-27', '27/3', '3/27', '27.3.', '27.03.2020', '27-3-20', 'hamlet 27/03 7:30'], [0]],
+  [
+    ['3/4', '04/03/2020'],
+    [1, 2],
+  ],
+  [['2020-03-04', '7:30 amadeus'], [2]],
+  [['7:30'], [0, 1, 2]],
+  [['7.30'], [0, 1, 2, 3]],
+  [
+    ['7:30 PM', '7.30p.m.', '7pm', '19.30', '19h30', '2020-03', '3/2020'],
+    [0, 2],
+  ],
+  [['2:22', '24/7', '7/30'], [3]],
+  [['9:30', '27/3/2021', '5/3', '31/2', '5am'], []],
+])("finds the dates %j by the venue's clock", (searches, found) => {
+  for (const search of searches) {
+    expect(
+      searchEvents(season, search, ({ name }) => name),
+      search,
+    ).toEqual(found.map((index) => season[index]));
+  }
 });

@@ -1,5 +1,7 @@
-/** Finds an event in a long list, by the words that the list shows of it. */
+/** Finds an event in a long list, by the words that the list shows of it, and by its start. */
+import { type Performance, venueClock } from '@seatlog/seating-plans';
 import { formatNumber } from './formats.ts';
+import { canMean, TYPED_DATE } from './typed-dates.ts';
 
 /** A shorter list has no search field. */
 export const MIN_SEARCHED_EVENTS = 11;
@@ -14,19 +16,28 @@ export const searchTexts = {
 
 /**
  * Returns the events whose text has all words of the search, in any order and without regard to case and accents. A
- * number of one or two digits must match as a whole, so that `1 May` finds neither `18 May` nor `19:30`.
+ * number of one or two digits must match as a whole, so that `1 May` finds neither `18 May` nor `19:30`. A date or time in
+ * digits matches the start, or the same characters in the text, as in the name `2:22`.
  */
-export function searchEvents<Event>(
+export function searchEvents<Event extends Partial<Performance>>(
   events: readonly Event[],
   search: string,
   textOf: (event: Event) => string,
 ): readonly Event[] {
-  const wanted = wordsOf(search).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
-  if (wanted.length === 0) return events;
+  const plain = search.normalize('NFKC').toLowerCase();
+  const dates = plain.match(TYPED_DATE) ?? [];
+  const wanted = wordsOf(plain.replaceAll(TYPED_DATE, ' ')).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
+  if (wanted.length + dates.length === 0) return events;
   return events.filter((event) => {
-    const text = ` ${wordsOf(textOf(event)).join(' ')} `;
-    return wanted.every((word) => text.includes(word));
+    const text = textOf(event).toLowerCase();
+    const words = ` ${wordsOf(text).join(' ')} `;
+    return wanted.every((word) => words.includes(word)) && dates.every((date) => hasDate(event, text, date));
   });
+}
+
+function hasDate({ startsAt, timeZone }: Partial<Performance>, text: string, typed: string): boolean {
+  if (text.match(TYPED_DATE)?.includes(typed)) return true;
+  return startsAt !== undefined && canMean(typed, venueClock({ startsAt, timeZone }));
 }
 
 /** A time is one word, and so is a zone such as `GMT+2`. `01` and `1st` become `1`. */

@@ -1,3 +1,4 @@
+import type { Performance } from '@seatlog/seating-plans';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { EVENTS_PER_PAGE, MIN_SEARCHED_EVENTS, searchEvents, searchTexts as texts } from '../page/event-search.ts';
@@ -10,7 +11,7 @@ interface Props<Event> {
 }
 
 /** Gives a long list of events a search field, and shows it page by page. */
-export function SearchedEvents<Event>({ events, textOf, children }: Props<Event>) {
+export function SearchedEvents<Event extends Performance>({ events, textOf, children }: Props<Event>) {
   // The history keeps the search for a visitor who comes back from an event.
   const [search, setSearch] = useState<string>(history.state?.search ?? '');
   const [count, setCount] = useState<number>(history.state?.count ?? EVENTS_PER_PAGE);
