@@ -64,6 +64,30 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.getByRole('heading', { name: /door/i }).waitFor();
   });
 
+  it('sees the code of a ticket while the seat map is silent, and can cancel it', async () => {
+    const page = await openPage((await startShop()).url);
+    await chooseSeats(page, 'A-4-18');
+    await pay(page);
+    await confirmation(page).waitFor();
+    const status = await (await page.request.get(page.url().replace('tickets', 'reservations'))).json();
+    const tickets = [{ seatId: 'spring-gala:A-4-18', place: 'Stalls, seat 18', state: 'valid', code: 'T1' }];
+    const json = { ...status, tickets: { eventName: 'Spring Gala', when: 'Saturday at 19:30', tickets } };
+    await page.route(/with=tickets/, (route) => route.fulfill({ json }), { times: 1 });
+    await page.route('**/halls/*', () => {});
+    await page.route('**/events/spring-gala', abort);
+    await page.reload();
+    await page.getByLabel('QR code for Stalls, seat 18').waitFor();
+    await page.getByText('Saturday at 19:30').waitFor();
+    await page.route('**/events/spring-gala', (route) => route.fulfill({ json: { ...galaPlan, venue: null } }));
+    await page.getByRole('button', { name: 'Cancel and get a refund' }).click();
+    await page
+      .getByRole('dialog')
+      .getByText(/^Spring Gala \(.*\d:\d\d\)$/)
+      .waitFor();
+    await page.getByRole('button', { name: 'Cancel and refund €95' }).click();
+    await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
+  });
+
   it('reads what the shop needs if scripts are off', async () => {
     const page = await openPage((await startShop()).url, { javaScriptEnabled: false });
     await expect.poll(() => page.getByText('The shop needs JavaScript').isVisible()).toBe(true);

@@ -1,9 +1,9 @@
 /** What the organiser says about an event and about itself. */
-import type { SeatingPlan, ShownOrganiser } from '@seatlog/contracts';
+import type { EventSummary, SeatingPlan, ShownOrganiser } from '@seatlog/contracts';
 import styles from './organiser.module.css';
 
 /** Shows nothing if the event has neither a description nor an organiser. */
-export function About({ plan: { description, organiser } }: { readonly plan: SeatingPlan }) {
+export function About({ plan: { description, organiser } }: { readonly plan: SeatingPlan | EventSummary }) {
   if (description === undefined && organiser === undefined) return null;
   return (
     <section class={styles['about']} aria-label="About the event" data-printed>

@@ -11,6 +11,7 @@ export interface ReturnableSeat {
 }
 
 interface CancelDialogProps {
+  readonly performance: string;
   readonly seats: readonly ReturnableSeat[];
   /** The buyer chooses among the seats. Otherwise all of them are given back. */
   readonly isChoice: boolean;
@@ -20,7 +21,7 @@ interface CancelDialogProps {
   readonly onClose: () => void;
 }
 
-export function CancelDialog({ seats, isChoice, currency, card, onConfirm, onClose }: CancelDialogProps) {
+export function CancelDialog({ performance, seats, isChoice, currency, card, onConfirm, onClose }: CancelDialogProps) {
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const chosen = seats.filter(({ seatId }) => !isChoice || ticked.includes(seatId));
   const amount = formatMoney({ amount: chosen.reduce((sum, seat) => sum + seat.amount, 0), currency });
@@ -28,6 +29,9 @@ export function CancelDialog({ seats, isChoice, currency, card, onConfirm, onClo
     setTicked(ticked.includes(seatId) ? ticked.filter((other) => other !== seatId) : [...ticked, seatId]);
   return (
     <Dialog title={isChoice ? texts.whichSeats : texts.confirm(seats.length)} onClose={onClose}>
+      <p>
+        <b>{performance}</b>
+      </p>
       {isChoice && (
         <div class={styles['choices']}>
           {seats.map((seat) => (

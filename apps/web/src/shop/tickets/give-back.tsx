@@ -8,13 +8,14 @@ import { ticketTexts as texts } from './tickets-texts.ts';
 interface GiveBackProps {
   readonly order: Order;
   readonly status: ReservationStatus;
+  readonly performance: string;
   readonly placeOf: (seatId: string) => string;
   readonly card: string;
   readonly onAccepted: (timing: string) => void;
 }
 
 /** The buttons that cancel an order and that return single seats (P14). A used ticket cannot be given back. */
-export function GiveBack({ order, status, placeOf, card, onAccepted }: GiveBackProps) {
+export function GiveBack({ order, status, performance, placeOf, card, onAccepted }: GiveBackProps) {
   const [asking, setAsking] = useState<'all' | 'some' | null>(null);
   const remaining = status.seats.filter((seat) => !hasEnded(seat));
   const seats = remaining
@@ -32,6 +33,7 @@ export function GiveBack({ order, status, placeOf, card, onAccepted }: GiveBackP
       {seats.length === remaining.length && button('all', isBusy ? texts.cancelling : texts.cancel)}
       {asking !== null && (
         <CancelDialog
+          performance={performance}
           seats={seats}
           isChoice={asking === 'some'}
           currency={status.seats[0]?.price.currency ?? ''}

@@ -1,7 +1,7 @@
 import type { HallLayout } from '@seatlog/seating-plans';
-import type { ReservationStatus } from '@seatlog/contracts';
+import type { EventSummary, ReservationStatus, SeatingPlan } from '@seatlog/contracts';
 import { MiniMap } from '../../seat-map/mini-map.tsx';
-import { formatStart } from '../../page/formats.ts';
+import { formatMoney, formatStart } from '../../page/formats.ts';
 import { Logo } from '../organiser.tsx';
 import { lengthOf } from '../text-length.ts';
 import { TicketPlaces } from './ticket-places.tsx';
@@ -10,21 +10,22 @@ import styles from './ticket-card.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 
 interface TicketCardProps {
-  readonly layout: HallLayout;
+  readonly event: SeatingPlan | EventSummary;
+  /** Without it, only the codes name the seats. */
+  readonly layout: HallLayout | null;
   readonly status: ReservationStatus;
-  /** Formatted total. */
-  readonly amount: string;
   /** Only set in the browser that bought the ticket. */
   readonly stored: StoredTicket | undefined;
   readonly isSimulated: boolean;
 }
 
 /** Looks like a printed ticket, with a stub that shows where the seats are. */
-export function TicketCard({ layout, status, amount, stored, isSimulated }: TicketCardProps) {
-  const { name, startsAt, timeZone, venue, organiser } = layout.plan;
+export function TicketCard({ event, layout, status, stored, isSimulated }: TicketCardProps) {
+  const { name, startsAt, timeZone, venue, organiser, currency } = event;
+  const amount = formatMoney({ amount: status.seats.reduce((sum, { price }) => sum + price.amount, 0), currency });
   // Returned seats are left out while the order has others.
   const shown = status.seats.filter((seat) => status.status !== 'CONFIRMED' || seat.status === 'CONFIRMED');
-  const seats = shown.flatMap(({ seatId }) => layout.seatOf(seatId) ?? []).sort((a, b) => a - b);
+  const seats = shown.flatMap(({ seatId }) => layout?.seatOf(seatId) ?? []).sort((a, b) => a - b);
   const hasEnded = status.status === 'CANCELLED' || status.status === 'REJECTED';
   const card = stored?.card ?? '';
   return (
@@ -35,9 +36,9 @@ export function TicketCard({ layout, status, amount, stored, isSimulated }: Tick
           {organiser !== undefined && <Logo organiser={organiser} />}
           <h2 data-length={lengthOf(name)}>{name}</h2>
           <p>{formatStart(startsAt, timeZone)}</p>
-          {venue !== undefined && <p>{[venue.name, venue.address ?? []].flat().join(', ')}</p>}
+          {venue && <p>{[venue.name, venue.address ?? []].flat().join(', ')}</p>}
         </header>
-        <TicketPlaces layout={layout} seats={seats} />
+        {layout !== null && <TicketPlaces layout={layout} seats={seats} />}
         <dl class={styles['facts']}>
           <dt>{hasEnded ? texts.total : texts.paid}</dt>
           <dd>{hasEnded ? amount : texts.paidWith(amount, card, status.issuedAs)}</dd>
@@ -53,9 +54,11 @@ export function TicketCard({ layout, status, amount, stored, isSimulated }: Tick
           )}
         </dl>
       </div>
-      <div class={styles['stub']}>
-        <MiniMap layout={layout} seats={seats} label={texts.place(layout, seats)} />
-      </div>
+      {layout !== null && (
+        <div class={styles['stub']}>
+          <MiniMap layout={layout} seats={seats} label={texts.place(layout, seats)} />
+        </div>
+      )}
     </section>
   );
 }

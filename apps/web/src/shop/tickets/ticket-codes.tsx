@@ -5,17 +5,20 @@ import { Logo } from '../organiser.tsx';
 import { lengthOf } from '../text-length.ts';
 import styles from './ticket-codes.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
+import type { TicketEvent } from './use-ticket-event.ts';
 
 interface TicketCodesProps {
   readonly order: OrderTickets | null;
   readonly isUnavailable: boolean;
-  readonly layout: HallLayout;
+  /** Without it, the page has no card that names the event, so each code does. */
+  readonly event: TicketEvent['event'];
+  readonly layout: HallLayout | null;
   readonly orderId: string;
 }
 
 /** The QR code of each seat. In print, each is a complete ticket, and the rest of the page is hidden. */
-export function TicketCodes({ order, isUnavailable, layout, orderId }: TicketCodesProps) {
-  const { organiser } = layout.plan;
+export function TicketCodes({ order, isUnavailable, event, layout, orderId }: TicketCodesProps) {
+  const organiser = event?.organiser;
   if (order === null)
     return (
       isUnavailable && (
@@ -31,18 +34,19 @@ export function TicketCodes({ order, isUnavailable, layout, orderId }: TicketCod
           <li key={ticket.seatId} data-state={ticket.state}>
             <Code ticket={ticket} />
             <div>
-              <div class={styles['printed']}>
+              <div class={event === null ? undefined : styles['printed']}>
                 {organiser !== undefined && <Logo organiser={organiser} />}
                 <h2 data-length={lengthOf(order.eventName)}>{order.eventName}</h2>
                 <p>{order.when}</p>
                 <p>{order.where}</p>
               </div>
               <b>{ticket.place}</b>
-              {texts.flags(layout, ticket.seatId).map((flag) => (
-                <p key={flag} class={styles['mark']}>
-                  {flag}
-                </p>
-              ))}
+              {layout !== null &&
+                texts.flags(layout, ticket.seatId).map((flag) => (
+                  <p key={flag} class={styles['mark']}>
+                    {flag}
+                  </p>
+                ))}
               <p>
                 <bdi translate={false}>{order.name}</bdi>
               </p>

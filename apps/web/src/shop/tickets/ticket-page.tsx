@@ -1,22 +1,18 @@
 /** A ticket, the journey of its order, and its cancellation. */
-import type { ReservationStatus, SeatingPlan } from '@seatlog/contracts';
+import type { ReservationStatus } from '@seatlog/contracts';
 import { useEffect, useMemo } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../../page/announcer.tsx';
-import { formatMoney } from '../../page/formats.ts';
-import { HallLayout } from '@seatlog/seating-plans';
+import { HallLayout, performanceName } from '@seatlog/seating-plans';
 import { GhostBar } from '../ghost-bar.tsx';
 import { NotFound } from '../not-found.tsx';
 import { About } from '../organiser.tsx';
-import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
-import { type Loaded, useLoaded } from '../../page/use-loaded.ts';
 import { useTitle } from '../../page/use-title.ts';
 import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
 import { lacksTickets, Order } from './order.ts';
-import { takePlanOfOrder } from './plan-of-order.ts';
 import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
 import { TicketCodes } from './ticket-codes.tsx';
@@ -24,6 +20,7 @@ import { tickets, updateTicket } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 import { useHasPassed } from './use-has-passed.ts';
+import { type TicketEvent, useTicketEvent } from './use-ticket-event.ts';
 
 export function TicketPage({ params }: { readonly params?: Readonly<Record<string, string>> }) {
   const token = params?.['token'] ?? '';
@@ -33,12 +30,7 @@ export function TicketPage({ params }: { readonly params?: Readonly<Record<strin
 function TicketOrder({ token }: { readonly token: string }) {
   const order = useMemo(() => new Order(token), [token]);
   const status = order.status.value;
-  const shop = settings.value;
-  const handed = useMemo(() => takePlanOfOrder(token), [token]);
-  const loaded = useLoaded<SeatingPlan>(
-    shop === null || status === null || handed !== null ? null : `${shop.mapUrl}/halls/${status.eventId}`,
-  );
-  const plan: Loaded<SeatingPlan> = handed === null ? loaded : { type: 'loaded', value: handed };
+  const { event, plan } = useTicketEvent(token, status?.eventId);
   useEffect(() => {
     void order.follow();
     return () => order.close();
@@ -51,86 +43,82 @@ function TicketOrder({ token }: { readonly token: string }) {
     <div class={styles['page']}>
       <TopBar isTickets />
       <main>
-        {(order.hasFailed.value || (plan.type === 'loading' && plan.hasFailed)) && (
+        {order.hasFailed.value && (
           <p class="message" role="status">
             {texts.unavailable}
           </p>
         )}
-        {status === null && handed !== null && <h1 data-status="PENDING">{texts.recording}</h1>}
-        {status !== null && plan.type === 'loaded' && (
-          <TicketView token={token} order={order} status={status} plan={plan.value} />
-        )}
+        {status === null && plan !== null && <h1 data-status="PENDING">{texts.recording}</h1>}
+        {status !== null && <TicketView token={token} order={order} status={status} event={event} plan={plan} />}
       </main>
-      {plan.type === 'loaded' && <GhostBar plan={plan.value} />}
+      {plan !== null && <GhostBar plan={plan} />}
     </div>
   );
 }
 
-interface TicketViewProps {
+interface TicketViewProps extends TicketEvent {
   readonly token: string;
   readonly order: Order;
   readonly status: ReservationStatus;
-  readonly plan: SeatingPlan;
 }
 
-function TicketView({ token, order, status: current, plan }: TicketViewProps) {
-  const layout = useMemo(() => new HallLayout(plan), [plan]);
-  const placeOf = (seatId: string): string => texts.seat(layout, seatId);
+function TicketView({ token, order, status: current, event, plan }: TicketViewProps) {
+  const layout = useMemo(() => plan && new HallLayout(plan), [plan]);
+  const codes = order.tickets.value;
+  const placeOf = (seatId: string): string =>
+    layout === null ? texts.seatWithoutPlan(codes, seatId) : texts.seat(layout, seatId);
   const { status, seats, orderId } = current;
   const stored = tickets.value.find((ticket) => ticket.token === token);
-  const amount = formatMoney({
-    amount: seats.reduce((sum, { price }) => sum + price.amount, 0),
-    currency: plan.currency,
-  });
-  const title = texts.status(current);
+  const card = stored?.card ?? '';
   const hasEnded = status === 'CANCELLED' || status === 'REJECTED';
-  // The tick is for what the buyer has asked for.
-  const isBadNews = hasEnded && current.reason !== 'BUYER';
-  const isFinal = useHasPassed(plan.refundableUntil, order.clock);
-  const codes = order.tickets.value;
+  const isFinal = useHasPassed(event?.refundableUntil, order.clock);
 
-  const cancellation = (
+  const cancellation = event !== null && (
     <>
       {!isFinal && (
         <GiveBack
           order={order}
           status={current}
+          performance={performanceName(event)}
           placeOf={placeOf}
-          card={stored?.card ?? ''}
+          card={card}
           onAccepted={(refundTiming) => updateTicket(token, { refundTiming })}
         />
       )}
-      {plan.refundableUntil !== undefined && (
-        <small>{texts.refundableUntil(plan.refundableUntil, plan.timeZone, isFinal)}</small>
+      {event.refundableUntil !== undefined && (
+        <small>{texts.refundableUntil(event.refundableUntil, event.timeZone, isFinal)}</small>
       )}
     </>
   );
 
-  useTitle(title);
   useEffect(() => {
-    if (status !== 'PENDING') announce(title);
     if (hasEnded) updateTicket(token, { isCancelled: true, isRejected: status === 'REJECTED' });
-  }, [status, title, hasEnded, token]);
+  }, [status, hasEnded, token]);
 
   return (
     <>
-      <h1 data-status={status} data-bad={isBadNews}>
-        {status !== 'PENDING' && <Icon name={isBadNews ? 'close' : 'tick'} size={26} />}
-        {title}
-      </h1>
-      <TicketCard
-        layout={layout}
-        status={current}
-        amount={amount}
-        stored={stored}
-        isSimulated={codes?.simulated === true}
-      />
-      <CrowdNote status={current} />
-      <Refunds status={current} placeOf={placeOf} card={stored?.card ?? ''} />
-      {!hasEnded && (
-        <TicketCodes order={codes} isUnavailable={lacksTickets(current)} layout={layout} orderId={orderId} />
+      <Heading status={current} event={event} />
+      {event !== null && (
+        <TicketCard
+          event={event}
+          layout={layout}
+          status={current}
+          stored={stored}
+          isSimulated={codes?.simulated === true}
+        />
       )}
-      <About plan={plan} />
+      <CrowdNote status={current} />
+      <Refunds status={current} placeOf={placeOf} card={card} />
+      {!hasEnded && (
+        <TicketCodes
+          order={codes}
+          isUnavailable={lacksTickets(current)}
+          event={event}
+          layout={layout}
+          orderId={orderId}
+        />
+      )}
+      {event !== null && <About plan={event} />}
       <IssuedNote status={current} />
       {order.refusal.value !== null && (
         <p class="message alarm" role="alert">
@@ -154,7 +142,7 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
           timing={hasEnded ? stored?.refundTiming : stored?.timing}
         >
           {hasEnded && current.reason !== 'EVENT_CANCELLED' && (
-            <a class="button" href={`/hall/${plan.eventId}`}>
+            <a class="button" href={`/hall/${current.eventId}`}>
               {texts.chooseOthers}
             </a>
           )}
@@ -162,6 +150,23 @@ function TicketView({ token, order, status: current, plan }: TicketViewProps) {
         </JourneySection>
       )}
     </>
+  );
+}
+
+function Heading({ status: current, event }: Pick<TicketViewProps, 'status' | 'event'>) {
+  const { status, reason } = current;
+  const title = texts.status(current);
+  // The tick is for what the buyer has asked for.
+  const isBadNews = (status === 'CANCELLED' || status === 'REJECTED') && reason !== 'BUYER';
+  useTitle(event === null ? title : `${title} · ${performanceName(event)}`);
+  useEffect(() => {
+    if (status !== 'PENDING') announce(title);
+  }, [status, title]);
+  return (
+    <h1 data-status={status} data-bad={isBadNews}>
+      {status !== 'PENDING' && <Icon name={isBadNews ? 'close' : 'tick'} size={26} />}
+      {title}
+    </h1>
   );
 }
 

@@ -1,5 +1,5 @@
 /** Texts of the list of tickets and of a single ticket. */
-import type { Problem, ReservationStatus } from '@seatlog/contracts';
+import type { OrderTickets, Problem, ReservationStatus } from '@seatlog/contracts';
 import type { HallLayout } from '@seatlog/seating-plans';
 import { formatStart } from '../../page/formats.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
@@ -124,6 +124,9 @@ export const ticketTexts = {
     if (section.isStanding) return `${name}, standing`;
     return `${name}, ${label === '' ? '' : `row ${label}, `}seat ${layout.labelOf(seat)}`;
   },
+  /** An order without codes has only the ids of its seats, such as `gala:A-4-18`. */
+  seatWithoutPlan: (codes: OrderTickets | null, seatId: string) =>
+    codes?.tickets.find((ticket) => ticket.seatId === seatId)?.place ?? `Seat ${seatId.split(':').at(-1)}`,
   cancel: 'Cancel and get a refund …',
   returnSome: 'Return single seats …',
   whichSeats: 'Which seats do you want to return?',
@@ -135,7 +138,8 @@ export const ticketTexts = {
   refundableUntil: (time: string, timeZone: string | undefined, isPast: boolean) =>
     `This ticket ${isPast ? 'could' : 'can'} be cancelled until ${formatStart(time, timeZone)}.`,
   notFound: 'There is no ticket at this address. Please check the link.',
-  unavailable: "The ticket can't be loaded at the moment. It is safe, and we keep trying.",
+  unavailable:
+    "The ticket can't be loaded at the moment. It is safe, and we keep trying. If you got it by email, the codes there are valid too.",
 
   confirm: (seats: number) =>
     seats === 1 ? 'Cancel this seat?' : `Cancel ${seats === 2 ? 'both' : `all ${seats}`} seats?`,

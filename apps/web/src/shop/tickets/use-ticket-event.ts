@@ -1,0 +1,22 @@
+import type { EventSummary, SeatingPlan } from '@seatlog/contracts';
+import { useMemo } from 'preact/hooks';
+import { useLoaded } from '../../page/use-loaded.ts';
+import { settings } from '../settings.ts';
+import { takePlanOfOrder } from './plan-of-order.ts';
+
+/** Each is null until it has been loaded. The codes of a ticket wait for neither. */
+export interface TicketEvent {
+  readonly event: SeatingPlan | EventSummary | null;
+  readonly plan: SeatingPlan | null;
+}
+
+/** Only the seat map has the seating plan. It may be down or silent, so the API is asked for the event at the same time. */
+export function useTicketEvent(token: string, eventId: string | undefined): TicketEvent {
+  const shop = settings.value;
+  const handed = useMemo(() => takePlanOfOrder(token), [token]);
+  const isWanted = shop !== null && eventId !== undefined && handed === null;
+  const loaded = useLoaded<SeatingPlan>(isWanted ? `${shop.mapUrl}/halls/${eventId}` : null);
+  const plan = loaded.type === 'loaded' ? loaded.value : handed;
+  const summary = useLoaded<EventSummary>(isWanted && plan === null ? `/events/${eventId}` : null);
+  return { plan, event: plan ?? (summary.type === 'loaded' ? summary.value : null) };
+}
