@@ -13,6 +13,12 @@ async function chooseSeatAndLeave(page: Page, label: string): Promise<void> {
   await page.getByRole('grid').waitFor({ state: 'detached' });
 }
 
+/** Runs in the page. Returns whether the middle of an element is on the screen, and not covered. */
+function isInSight(element: Element): boolean {
+  const { x, y, width, height } = element.getBoundingClientRect();
+  return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+}
+
 describe('accessibility', { tags: 'chromium' }, () => {
   useBrowser();
 
@@ -43,6 +49,28 @@ describe('accessibility', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'List' }).click();
     await expectAccessible(page);
   });
+
+  it.each([
+    [200, { width: 683, height: 325 }],
+    [400, { width: 341, height: 162 }],
+  ])(
+    'W3: keeps the basket on the screen and one Tab from a chosen seat, at a zoom of %i percent',
+    async (_, viewport) => {
+      const page = await openPage((await startShop()).url, { viewport });
+      await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).press('Space');
+      const timer = page.getByRole('button', { name: /1 seat · €95/ });
+      for (const part of [timer, page.getByRole('button', { name: 'Pay', exact: true }), page.locator(':focus')]) {
+        await expect.poll(() => part.evaluate(isInSight)).toBe(true);
+      }
+      await page.keyboard.press('Tab');
+      await page.keyboard.press('Enter');
+      await expect.poll(() => page.getByText('Total', { exact: true }).evaluate(isInSight)).toBe(true);
+      await page.getByRole('button', { name: 'Pay €95' }).focus();
+      for (const part of [timer, page.locator(':focus')]) await expect.poll(() => part.evaluate(isInSight)).toBe(true);
+      await page.keyboard.press('Enter');
+      await confirmation(page).waitFor();
+    },
+  );
 
   it('W16: of the text on the main button in forced colours', async () => {
     const shop = await startShop();

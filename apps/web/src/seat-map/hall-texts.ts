@@ -78,6 +78,7 @@ const duration = (seconds: number): string =>
 export const hallTexts = {
   // After the queue
   turnTitle: (name: string) => `Your turn: ${name}`,
+  toBasket: 'Go to the basket',
   yourTurn: "It's your turn.",
   turnEnds: (at: number) => `Please choose your seats by ${formatMinute(at)}.`,
 

@@ -8,6 +8,7 @@ import type { Hall } from './hall.ts';
 import { colourOfSection, priceColourNumber } from './map-theme.ts';
 import styles from './seat-list.module.css';
 import { SeatSymbol } from './seat-symbol.tsx';
+import { ToBasket } from './to-basket.tsx';
 
 interface SeatListProps {
   readonly hall: Hall;
@@ -107,24 +108,27 @@ function Seat({ hall, seat, onToggle }: Omit<RowProps, 'row'> & { readonly seat:
   const isTaken = look !== 'free' && look !== 'yours';
   const { layout } = hall;
   return (
-    <label data-price={priceColourNumber(layout.priceClassOf(seat)?.rank ?? 1)}>
-      <input
-        type="checkbox"
-        checked={look === 'yours'}
-        aria-disabled={isTaken}
-        aria-label={texts.seat(layout, seat, look)}
-        onChange={(event) => {
-          onToggle(seat);
-          // The basket may have refused the seat.
-          event.currentTarget.checked = hall.lookOf(seat) === 'yours';
-        }}
-      />
-      <span>
-        {layout.labelOf(seat)}
-        {layout.flagsOf(seat).map((flag) => (
-          <SeatSymbol key={flag} look="free" flag={flag} />
-        ))}
-      </span>
-    </label>
+    <>
+      <label data-price={priceColourNumber(layout.priceClassOf(seat)?.rank ?? 1)}>
+        <input
+          type="checkbox"
+          checked={look === 'yours'}
+          aria-disabled={isTaken}
+          aria-label={texts.seat(layout, seat, look)}
+          onChange={(event) => {
+            onToggle(seat);
+            // The basket may have refused the seat.
+            event.currentTarget.checked = hall.lookOf(seat) === 'yours';
+          }}
+        />
+        <span>
+          {layout.labelOf(seat)}
+          {layout.flagsOf(seat).map((flag) => (
+            <SeatSymbol key={flag} look="free" flag={flag} />
+          ))}
+        </span>
+      </label>
+      {look === 'yours' && <ToBasket />}
+    </>
   );
 }

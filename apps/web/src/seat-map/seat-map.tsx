@@ -13,6 +13,7 @@ import { SeatGrid } from './seat-grid.tsx';
 import styles from './seat-map.module.css';
 import { SeatTip } from './seat-tip.tsx';
 import { SectionNames } from './section-names.tsx';
+import { ToBasket } from './to-basket.tsx';
 import { ZoomButtons, zoomByKey } from './zoom-buttons.tsx';
 
 /** Minimum distance between seats, in pixels, at which they can be chosen. Otherwise, a click opens their section. */
@@ -126,6 +127,7 @@ export function SeatMap({ hall, openSection, isNarrow, onToggle, onError }: Seat
             onLeave={leave}
           />
         )}
+        {hall.yours.value.size > 0 && <ToBasket />}
         <SeatTip hall={hall} layout={layout} camera={camera} seat={labelledSeat} />
         <ZoomButtons camera={camera} />
       </div>

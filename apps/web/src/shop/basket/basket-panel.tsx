@@ -1,10 +1,11 @@
 /** The basket and the payment: a column next to the map, and a bar at the bottom of phones that opens into a sheet. */
-import { useComputed, useSignal, type ReadonlySignal } from '@preact/signals';
+import { useComputed, useSignal, useSignalEffect, type ReadonlySignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Hall } from '../../seat-map/hall.ts';
 import type { SaleState } from '../sale-window.ts';
 import { formatMoney } from '../../page/formats.ts';
 import { hallTexts as texts } from '../../seat-map/hall-texts.ts';
+import { isBasketWanted } from '../../seat-map/to-basket.tsx';
 import { focusHeading } from '../../page/use-title.ts';
 import { Icon } from '../../theme/icon.tsx';
 import styles from './basket-panel.module.css';
@@ -14,6 +15,9 @@ import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
 import { paymentTexts } from './payment-texts.ts';
 import type { Payment } from './payment.ts';
+
+/** On such a screen, the open sheet covers the seats. */
+const LOW_SCREEN = '(width < 900px) and (height < 480px)';
 
 interface BasketPanelProps {
   readonly hall: Hall;
@@ -46,6 +50,12 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   useEffect(() => {
     if (isWaiting) isOpen.value = true;
   }, [isWaiting, isOpen]);
+  useSignalEffect(() => {
+    if (!isBasketWanted.value) return;
+    isBasketWanted.value = false;
+    isOpen.value = true;
+    region.current?.focus();
+  });
   // The button that had the focus may have disappeared. On phones, the whole panel may have.
   useEffect(() => {
     if (!hasFocusLeft.current) return;
@@ -58,6 +68,10 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
       class={styles['panel']}
       data-open={isOpen.value || seats.length === 0}
       data-empty={isEmpty && isOnSale}
+      onFocusOut={({ relatedTarget }) => {
+        const isBehind = relatedTarget instanceof Element && relatedTarget.closest('main') !== null;
+        if (isBehind && !isWaiting && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
+      }}
       onClick={(event) => {
         if ((event.target as HTMLElement).closest('[data-leaves]') !== null) hasFocusLeft.current = true;
       }}
