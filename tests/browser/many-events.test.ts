@@ -18,6 +18,7 @@ describe('the front page of a season', { tags: 'chromium' }, () => {
     await expect.poll(() => listed.count()).toBe(50);
     await page.getByRole('button', { name: 'Show more events' }).click();
     await expect.poll(() => listed.count()).toBe(100);
+    expect(await page.locator(':focus').getAttribute('href')).toBe('/hall/show-50');
     await page.getByRole('searchbox').fill('miserables 20 aug');
     await page.getByText('1 event', { exact: true }).waitFor();
     await expectAccessible(page);

@@ -1,7 +1,7 @@
 // @module-tag long
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
-import type { BrowserContextOptions, Page } from 'playwright-core';
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { BookingApi, createSession } from '@seatlog/shop-client';
 import { Generator } from '@seatlog/load-tests/levels/sale/generator';
@@ -9,7 +9,7 @@ import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
-import { chooseSeats, confirmation, heldFor, pay } from './shop-page.ts';
+import { chooseSeats, confirmation, heldFor, pay, seatCell } from './shop-page.ts';
 
 function recordRequests(page: Page): readonly string[] {
   const requests: string[] = [];
@@ -39,7 +39,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     stack = await SaleStack.start({
       seatMap: true,
       durable: false,
-      events: [box, loge, stall, moved, club.event],
+      events: [box, loge, stall, moved, { ...box, eventId: 'tabs' }, { ...box, eventId: 'renamed' }, club.event],
       appEnvironment,
     });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
@@ -133,6 +133,40 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await page.getByText('The start of the sale has changed').waitFor();
     await startIn('60 hours');
     await page.getByText('The sale starts in 2 days').waitFor();
+  });
+
+  it('Q3: keeps the place of a first visitor whose second tab was requested without a cookie too', async () => {
+    await openQueue('tabs');
+    const url = `${stack.endpoints.bookingApiUrl}/hall/tabs`;
+    const first = await openPage(url);
+    await first.getByText('Your number 2').waitFor();
+    const late = await fetch(url, { headers: { 'user-agent': await first.evaluate(() => navigator.userAgent) } });
+    const headers = { 'content-type': 'text/html', 'set-cookie': late.headers.getSetCookie().join('\n') };
+    const second = await first.context().newPage();
+    await second.route(url, async (route) => route.fulfill({ headers, body: await late.text() }));
+    await second.goto(url);
+    await second.getByText('Your number 2').waitFor();
+    expect(await first.context().cookies()).toHaveLength(3);
+  });
+
+  it('W3: keeps the focus and the chosen card of a shopper while the event changes', async () => {
+    await api.place('DELETE', await openQueue('renamed'), 'renamed');
+    const page = await openPage(`${stack.endpoints.bookingApiUrl}/hall/renamed`);
+    const expectFocusKept = async (control: Locator, name: string) => {
+      await control.focus();
+      await stack.rows(`UPDATE events SET name = $1, revision = revision + 1 WHERE id = 'renamed'`, [name]);
+      await page.getByRole('heading', { name }).waitFor();
+      await control.and(page.locator(':focus')).waitFor();
+    };
+    await chooseSeats(page, 'A-1-1');
+    await page.getByLabel('Card').selectOption('tok_declined');
+    await expectFocusKept(seatCell(page, 'A-1-1'), 'Hamlet');
+    await page.getByRole('button', { name: 'List' }).click();
+    await expectFocusKept(page.getByRole('checkbox', { name: 'Row 1, seat 2,' }), 'Macbeth');
+    await expectFocusKept(page.getByLabel('Card'), 'Othello');
+    expect(await page.getByLabel('Card').inputValue()).toBe('tok_declined');
+    await pay(page, 'tok_ok');
+    await confirmation(page).waitFor();
   });
 
   describe('behind a buyer who takes their time', () => {

@@ -76,6 +76,15 @@ export class Hall {
     return this.counts.value !== null;
   }
 
+  /** Shows what the previous revision of the event has shown, until this one has its own snapshot. */
+  continueFrom(previous: Hall): void {
+    const seats = [...this.#states.keys()];
+    for (const seat of seats)
+      this.#states[seat] = previous.stateOf(previous.layout.seatOf(this.layout.seatIdOf(seat)) ?? -1);
+    this.#update({ at: previous.updatedAt.peek(), counts: previous.#latestCounts }, seats);
+    this.#showCounts();
+  }
+
   open(): void {
     this.#stream.open();
   }
@@ -162,7 +171,10 @@ export class Hall {
     this.#showCounts();
   }
 
-  #update({ at, counts }: Pick<HallChange, 'at' | 'counts'>, changed: readonly number[]): void {
+  #update(
+    { at, counts }: { readonly at: number; readonly counts: SeatCounts | null },
+    changed: readonly number[],
+  ): void {
     this.updatedAt.value = at;
     // A change that is sent again after an interruption has an old time.
     if (at > this.#clock.now()) this.#clock.update(at);

@@ -66,13 +66,14 @@ interface RowProps {
 
 function Row({ hall, row, onToggle }: RowProps) {
   // Seats that are taken while the row is on screen stay, crossed out, so that the others do not move.
-  const shown = useRef(new Set<number>());
+  const shown = useRef(new Set<string>());
   hall.watchRow(row.index);
   const isFree = (seat: number) => hall.lookOf(seat) === 'free';
   const free = groupSeats(row.blocks, isFree);
   const groups = groupSeats(row.blocks, (seat) => {
-    if (isFree(seat) || hall.lookOf(seat) === 'yours') shown.current.add(seat);
-    return shown.current.has(seat);
+    const seatId = hall.layout.seatIdOf(seat);
+    if (isFree(seat) || hall.lookOf(seat) === 'yours') shown.current.add(seatId);
+    return shown.current.has(seatId);
   });
   const count = free.reduce((sum, group) => sum + group.length, 0);
   const prices = row.section.prices.filter((each) =>
@@ -92,9 +93,9 @@ function Row({ hall, row, onToggle }: RowProps) {
       </small>
       <div class={styles['groups']}>
         {groups.map((group) => (
-          <span key={group[0]}>
+          <span key={hall.layout.seatIdOf(group[0] ?? 0)}>
             {group.map((seat) => (
-              <Seat key={seat} hall={hall} seat={seat} onToggle={onToggle} />
+              <Seat key={hall.layout.seatIdOf(seat)} hall={hall} seat={seat} onToggle={onToggle} />
             ))}
           </span>
         ))}

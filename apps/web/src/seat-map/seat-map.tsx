@@ -25,20 +25,22 @@ interface SeatMapProps {
   readonly openSection: Signal<number | null>;
   /** Leaves more space for the names of sections, which keep their size in small halls. */
   readonly isNarrow: boolean;
+  /** A seat of the open section that takes the focus when the map appears. */
+  readonly focusedSeat: number | null;
   readonly onToggle: (seat: number) => void;
   /** Called if the canvases cannot be painted. It must not change between renders. */
   readonly onError: (error: unknown) => void;
 }
 
-export function SeatMap({ hall, openSection, isNarrow, onToggle, onError }: SeatMapProps) {
+export function SeatMap({ hall, openSection, isNarrow, focusedSeat, onToggle, onError }: SeatMapProps) {
   const frame = useRef<HTMLDivElement>(null);
   const layout = useMemo(() => (isNarrow ? new HallLayout(hall.plan, true) : hall.layout), [hall, isNarrow]);
   const camera = useMemo(() => new MapCamera(layout), [layout]);
   const headings = useMemo(() => followHeadings(layout, camera), [layout, camera]);
-  const activeSeat = useSignal(0);
-  const clickedSeat = useRef<number | null>(null);
+  const activeSeat = useSignal(focusedSeat ?? 0);
+  const clickedSeat = useRef(focusedSeat);
   const labelledSeat = useSignal<number | null>(null);
-  const wantsFocus = useRef(false);
+  const wantsFocus = useRef(focusedSeat !== null);
 
   useEffect(
     () =>
@@ -58,6 +60,7 @@ export function SeatMap({ hall, openSection, isNarrow, onToggle, onError }: Seat
         wantsFocus.current = !isFirst;
         camera.approach(layout.positionOf(seat), minPitch());
       }
+      clickedSeat.current = null;
       isFirst = false;
     });
   }, [hall, layout, camera, openSection, activeSeat]);

@@ -54,7 +54,7 @@ function EventList({ events }: { readonly events: readonly EventSummary[] }) {
     <ul>
       {events.map(({ eventId, name, priceFrom, currency, ...event }) => (
         <li key={eventId}>
-          <a href={`/hall/${eventId}`}>
+          <a href={`/hall/${eventId}`} data-event>
             <h2 data-length={lengthOf(name)}>{name}</h2>
             <p>{detailsOf(event)}</p>
             <small>{free.has(eventId) && texts.available(free.get(eventId) ?? 0)}</small>

@@ -3,7 +3,7 @@ import { computed, useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
 import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
-import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from './basket/basket-panel.tsx';
 import { Basket } from './basket/basket.ts';
 import { HoldDialog } from './basket/hold-dialog.tsx';
@@ -35,6 +35,7 @@ import { keepPlanOfOrder } from './tickets/plan-of-order.ts';
 import { refreshTickets } from './tickets/ticket-refresh.ts';
 import { Toolbar, type HallView } from './toolbar.tsx';
 import { TopBar } from './top-bar.tsx';
+import { useKeptFocus } from './use-kept-focus.ts';
 import { type Loaded, useLoaded } from '../page/use-loaded.ts';
 import { useTitle } from '../page/use-title.ts';
 
@@ -56,13 +57,7 @@ export function HallPage({ params }: { readonly params?: Readonly<Record<string,
   if (isOver || (plan.type === 'missing' && shown.current === null)) return <NotFound text={shopTexts.eventNotFound} />;
   if (shop === null || shown.current === null || turn.type === 'asking') return <Skeleton plan={plan} turn={turn} />;
   return (
-    <HallView
-      key={shown.current.revision}
-      plan={shown.current}
-      shop={shop}
-      turnEndsAt={turn.endsAt}
-      onNewRevision={setRevision}
-    />
+    <HallView key={eventId} plan={shown.current} shop={shop} turnEndsAt={turn.endsAt} onNewRevision={setRevision} />
   );
 }
 
@@ -80,10 +75,17 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const { view: requestedView = isNarrow.peek() ? 'list' : 'map' } = navigation.current.query;
   const view = useSignal<HallView>(requestedView === 'list' ? 'list' : 'map');
   const openSection = useSignal<number | null>(view.peek() === 'list' ? 0 : null);
+  // A change of the event replaces these, but not the page, which has the focus and what the buyer has typed.
+  const previous = useRef<{ readonly hall: Hall; readonly basket: Basket } | null>(null);
   const { hall, basket, payment } = useMemo(() => {
     const hall = new Hall(plan, shop.mapUrl, onNewRevision);
     const onPlaceRequired = () => openWaitingPage(plan.eventId);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
+    if (previous.current !== null) {
+      hall.continueFrom(previous.current.hall);
+      basket.continueFrom(previous.current.basket);
+    }
+    previous.current = { hall, basket };
     const onAccepted = (token: string) => {
       if (!isOpen.current) return;
       keepPlanOfOrder(token, plan);
@@ -101,7 +103,9 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
 
   const name = performanceName(plan);
   useTitle(turnEndsAt === null ? name : texts.turnTitle(name));
-  useEffect(() => {
+  const focusedSeat = useKeptFocus(hall.layout);
+  // Before the next paint, because a payment that is in flight during a change must not get its button back.
+  useLayoutEffect(() => {
     isOpen.current = true;
     hall.open();
     payment.resume();
@@ -170,6 +174,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
           {isMap ? (
             <DrawingBoundary onError={replaceMap}>
               <SeatMap
+                key={plan.revision}
+                focusedSeat={focusedSeat}
                 hall={hall}
                 openSection={openSection}
                 isNarrow={isNarrow.value}
@@ -199,7 +205,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
         {!isNarrow.value && <About plan={plan} />}
       </aside>
       {!isNarrow.value && <GhostBar plan={plan} />}
-      <HoldDialog basket={basket} />
+      <HoldDialog key={plan.revision} basket={basket} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** Whether seats can be bought now, by the server's clock. */
-import { useComputed, useSignal, type ReadonlySignal } from '@preact/signals';
+import { computed, useSignal, type ReadonlySignal } from '@preact/signals';
 import type { SeatingPlan } from '@seatlog/contracts';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useMemo } from 'preact/hooks';
 import type { Hall } from '../seat-map/hall.ts';
 
 export type SaleState =
@@ -25,5 +25,5 @@ export function useSaleState(hall: Hall): ReadonlySignal<SaleState> {
     const timer = setInterval(() => (now.value = hall.now()), 1000);
     return () => clearInterval(timer);
   }, [hall, plan, now]);
-  return useComputed(() => saleStateAt(plan, Math.max(now.value, hall.updatedAt.value)));
+  return useMemo(() => computed(() => saleStateAt(plan, Math.max(now.value, hall.updatedAt.value))), [hall, plan, now]);
 }

@@ -1,12 +1,12 @@
 import type { Performance } from '@seatlog/seating-plans';
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { EVENTS_PER_PAGE, MIN_SEARCHED_EVENTS, searchEvents, searchTexts as texts } from '../page/event-search.ts';
 
 interface Props<Event> {
   readonly events: readonly Event[];
   readonly textOf: (event: Event) => string;
-  /** Renders the events that match. */
+  /** Renders the events that match. The link or button of each has the attribute `data-event`. */
   readonly children: (shown: readonly Event[]) => ComponentChildren;
 }
 
@@ -19,6 +19,16 @@ export function SearchedEvents<Event extends Performance>({ events, textOf, chil
     setSearch(text);
     setCount(shown);
     history.replaceState({ search: text, count: shown }, '');
+  };
+  // The button moves below the added events or disappears, so the first of them takes its focus.
+  const firstAdded = useRef(-1);
+  useLayoutEffect(() => {
+    document.querySelectorAll<HTMLElement>('[data-event]')[firstAdded.current]?.focus();
+    firstAdded.current = -1;
+  }, [count]);
+  const showMore = (): void => {
+    firstAdded.current = count;
+    show(search, count + EVENTS_PER_PAGE);
   };
   if (events.length < MIN_SEARCHED_EVENTS) return <>{children(events)}</>;
   const found = searchEvents(events, search, textOf);
@@ -38,7 +48,7 @@ export function SearchedEvents<Event extends Performance>({ events, textOf, chil
       </search>
       {children(found.slice(0, count))}
       {found.length > count && (
-        <button type="button" class="button" onClick={() => show(search, count + EVENTS_PER_PAGE)}>
+        <button type="button" class="button" onClick={showMore}>
           {texts.more}
         </button>
       )}

@@ -82,19 +82,24 @@ function SeatFinder({ hall, basket, onFind }: Pick<ToolbarProps, 'hall' | 'baske
   const seated = hall.layout.sections.filter(({ isStanding }) => !isStanding);
   const prices = hall.layout.prices.filter((each) => seated.some((section) => section.prices.includes(each)));
   if (seated.length === 0) return null;
+  // A change of the event can lower its limit, or remove the chosen price.
+  const wish = {
+    count: Math.min(count.value, basket.maxSeats),
+    price: prices.find((each) => each.price === price.value)?.price,
+  };
   const step = (change: number) => {
-    count.value = Math.min(basket.maxSeats, Math.max(1, count.value + change));
+    count.value = Math.min(basket.maxSeats, Math.max(1, wish.count + change));
   };
   return (
     <form
       class={styles['find']}
       onSubmit={(event) => {
         event.preventDefault();
-        onFind({ count: count.value, price: price.value });
+        onFind(wish);
       }}
     >
-      <Stepper labels={texts.stepper} value={count.value} unit={count.value === 1 ? 'seat' : 'seats'} onStep={step} />
-      <span>{texts.together(count.value)}</span>
+      <Stepper labels={texts.stepper} value={wish.count} unit={wish.count === 1 ? 'seat' : 'seats'} onStep={step} />
+      <span>{texts.together(wish.count)}</span>
       <select
         class="field small"
         aria-label={texts.price}

@@ -1,7 +1,7 @@
 import type { Sale } from '@seatlog/contracts';
 import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
 import { EventFinder, EventOptions } from '../event-finder.tsx';
 import { FailureMessage, Loading, Page } from '../page.tsx';
@@ -31,30 +31,34 @@ export function SalePage() {
   const [isExporting, setExporting] = useState(false);
   const rebuild = useAction();
   const sale = paused ?? value;
-  if (sale === null)
-    return error === null ? (
-      <Loading />
-    ) : (
-      <Page title="Sale" actions={addEvent} heading="The sale can't be shown" lead={error} />
-    );
-
-  const { event, events, rebuilt, money, cancellation } = sale;
-  const showEvent = (eventId: string) => {
+  const choice = useEventChoice(sale, query['event'], (eventId) => {
     setPaused(null);
     route(`/sale?event=${eventId}`);
-  };
+  });
+  if (sale === null) {
+    if (choice === false && error === null) return <Loading />;
+    const heading = error === null ? 'Loading the sale …' : "The sale can't be shown";
+    return (
+      <Page
+        title="Sale"
+        where={
+          <>
+            {choice}
+            {choice === false && <b>Sale</b>}
+          </>
+        }
+        actions={addEvent}
+        heading={heading}
+        lead={error ?? undefined}
+      />
+    );
+  }
+
+  const { event, events, rebuilt, money, cancellation } = sale;
   const isDateInOption = events.filter(({ name }) => name === event.name).length > 1;
   const where = (
     <>
-      <EventFinder events={events} onChoose={showEvent} />
-      <select
-        class="field small"
-        aria-label="Event"
-        value={event.eventId}
-        onChange={({ currentTarget }) => showEvent(currentTarget.value)}
-      >
-        <EventOptions events={events} />
-      </select>
+      {choice}
       {!isDateInOption && <span>{formatStart(event.startsAt, event.timeZone)}</span>}
       {paused !== null && <b>Paused at {formatTime(paused.at)}</b>}
       <span role="status">
@@ -113,5 +117,26 @@ export function SalePage() {
       )}
       {isCancelling && <CancelEventDialog event={event} onClose={() => setCancelling(false)} />}
     </Page>
+  );
+}
+
+/** Returns the controls that choose the event. They stay while another sale loads, so that they keep the focus. */
+function useEventChoice(sale: Sale | null, wantedId: string | undefined, onChoose: (eventId: string) => void) {
+  const known = useRef<Sale['events']>([]);
+  const events = (known.current = sale?.events ?? known.current);
+  return (
+    events.length > 0 && (
+      <>
+        <EventFinder events={events} onChoose={onChoose} />
+        <select
+          class="field small"
+          aria-label="Event"
+          value={sale?.event.eventId ?? wantedId}
+          onChange={({ currentTarget }) => onChoose(currentTarget.value)}
+        >
+          <EventOptions events={events} />
+        </select>
+      </>
+    )
   );
 }

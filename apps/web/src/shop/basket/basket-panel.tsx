@@ -1,6 +1,7 @@
 /** The basket and the payment: a column next to the map, and a bar at the bottom of phones that opens into a sheet. */
-import { useComputed, useSignal, useSignalEffect, type ReadonlySignal } from '@preact/signals';
-import { useEffect, useRef } from 'preact/hooks';
+import { computed, useSignal, useSignalEffect, type ReadonlySignal, type Signal } from '@preact/signals';
+import type { RefObject } from 'preact';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Hall } from '../../seat-map/hall.ts';
 import type { SaleState } from '../sale-window.ts';
 import { formatMoney } from '../../page/formats.ts';
@@ -28,7 +29,6 @@ interface BasketPanelProps {
 }
 
 export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPanelProps) {
-  const isOpen = useSignal(false);
   const region = useRef<HTMLElement>(null);
   const hasFocusLeft = useRef(false);
   const { layout } = hall;
@@ -40,22 +40,13 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const secondsLeft = isWaiting && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
   const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !payment.isInDoubt.value;
-  const shortage = useComputed(() => texts.shortage(hall.counts.value));
+  const shortage = useMemo(() => computed(() => texts.shortage(hall.counts.value)), [hall]);
+  const isOpen = useSheet(region, seats.length > 0, isWaiting);
   const isOnSale = sale.value.type === 'open';
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
     if (notice !== null && document.activeElement === document.body) hasFocusLeft.current = true;
   }, [notice]);
-  // After a reload on a phone, the closed sheet would offer to pay again.
-  useEffect(() => {
-    if (isWaiting) isOpen.value = true;
-  }, [isWaiting, isOpen]);
-  useSignalEffect(() => {
-    if (!isBasketWanted.value) return;
-    isBasketWanted.value = false;
-    isOpen.value = true;
-    region.current?.focus();
-  });
   // The button that had the focus may have disappeared. On phones, the whole panel may have.
   useEffect(() => {
     if (!hasFocusLeft.current) return;
@@ -110,7 +101,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
         )}
         <ul>
           {seats.map((seat) => (
-            <li key={seat}>
+            <li key={layout.seatIdOf(seat)}>
               <span>
                 {texts.place(layout, seat)}
                 {layout.flagsOf(seat).length > 0 && <small> ({texts.flagsOf(layout, seat).join(', ')})</small>}
@@ -145,6 +136,23 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
       {seats.length > 0 && <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
     </div>
   );
+}
+
+/** Returns whether the sheet of a narrow screen is open. */
+function useSheet(region: RefObject<HTMLElement | null>, hasSeats: boolean, isWaiting: boolean): Signal<boolean> {
+  const isOpen = useSignal(false);
+  useEffect(() => {
+    // After a reload on a phone, the closed sheet would offer to pay again.
+    if (isWaiting) isOpen.value = true;
+    else if (!hasSeats && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
+  }, [isWaiting, hasSeats, isOpen]);
+  useSignalEffect(() => {
+    if (!isBasketWanted.value) return;
+    isBasketWanted.value = false;
+    isOpen.value = true;
+    region.current?.focus();
+  });
+  return isOpen;
 }
 
 function TimeBar({ share }: { readonly share: number }) {

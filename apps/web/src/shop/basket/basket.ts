@@ -115,6 +115,11 @@ export class Basket {
     if (mayHaveBasket || saved !== null) refresh();
   }
 
+  /** Shows the seats of the event's previous revision until `restore`, so that the payment form stays on the page. */
+  continueFrom(previous: Basket): void {
+    this.seats.value = this.#toSeats(previous.seatIds);
+  }
+
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
   close(): void {
     this.#isClosed = true;

@@ -78,6 +78,7 @@ function EventChoice({
               key={eventId}
               type="button"
               class={`button ${styles['event']}`}
+              data-event
               onClick={() => (chosenEventId.value = eventId)}
             >
               <b>{name}</b>

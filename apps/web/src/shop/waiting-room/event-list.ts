@@ -19,7 +19,11 @@ export function showEvents(events: readonly WaitingEvent[]): void {
     setVisible({ more: found.length > count });
   };
   search.oninput = () => show(EVENTS_PER_PAGE);
-  element('more').onclick = () => show(element('list').childElementCount + EVENTS_PER_PAGE);
+  element('more').onclick = () => {
+    const count = element('list').childElementCount;
+    show(count + EVENTS_PER_PAGE);
+    element('list').querySelectorAll('a')[count]?.focus();
+  };
   show(EVENTS_PER_PAGE);
   setVisible({ events: true, finder: isLong, room: false });
 }
