@@ -88,6 +88,17 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
   });
 
+  it('reads why no seats are found while the basket cannot be read, and gets them afterwards', async () => {
+    const page = await openPage('about:blank');
+    await page.addInitScript(() => localStorage.setItem('seatlog.user', 'guest-1'));
+    await page.route('**/basket', abort);
+    await page.goto((await startShop()).url);
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await page.getByText("We can't reach the shop.").waitFor();
+    await page.unrouteAll();
+    await heldFor(page).waitFor();
+  });
+
   it('reads what the shop needs if scripts are off', async () => {
     const page = await openPage((await startShop()).url, { javaScriptEnabled: false });
     await expect.poll(() => page.getByText('The shop needs JavaScript').isVisible()).toBe(true);

@@ -293,7 +293,7 @@ export class Basket {
     if (reply.ok) return this.#adopt(reply.value);
     if (isRefusal(reply)) return;
     this.#isStale = true;
-    if (this.seats.peek().length > 0) this.#handleFailure(reply);
+    if (this.seats.peek().length + this.#wishes.peek().length > 0) this.#handleFailure(reply);
     await pause(reply.retryAfterMs);
   }
 
