@@ -64,7 +64,7 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
           dateTable(attempt).map((row) => row.map(unbrokenUnits)),
         )}</div>`,
       );
-    return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div>${dates && html`<div class="panels">${dates}</div>`}<dl class="findings">${findings}</dl>`;
+    return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div>${dates && html`<div class="dates">${dates}</div>`}<dl class="findings">${findings}</dl>`;
   }
   return html`${attempt.stages?.[0] && stageSection(attempt.stages)}<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;
 }
