@@ -28,7 +28,7 @@ it('Q14: counts a hundred halls within one budget, and the one that is nearly so
   const counted: string[] = [];
   const readSeats = ([eventId]: string[]) => {
     counted.push(eventId!);
-    return Array(eventId === '0' ? 2 : 2000).fill({ state: 'FREE' });
+    return Array.from({ length: eventId === '0' ? 2 : 2000 }, () => ({ state: 'FREE' }));
   };
   const logger = createLogger({ service: 'test', level: 'silent' });
   const counter = new SeatCounter({ readSeats, isLoaded: () => true } as never, logger);
