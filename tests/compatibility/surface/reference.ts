@@ -24,6 +24,8 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
   OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
   WARM_UP_ORDERS: 'A load test with a crowd passes it to the booking API of its temporary shop.',
+  WORKER_GROUP: 'The group of the workers in which `doctor` looks for stuck partitions, if you have renamed it.',
+  REFUND_GROUP: 'The same for the group that reads `refund-events`.',
   SEATLOG_LAB_DIR: 'Folder of the runs of `lab` and `load` (default `.data/lab`).',
   XDG_CACHE_HOME:
     'Parent of the folder `seatlog`, in which an installed package keeps downloads and templates (default `~/.cache`).',
