@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { eventIdSchema } from '@seatlog/booking';
 import {
+  type ApplyProgress,
   type EventOutcome,
   applyEventDefinitions,
   type CatalogueEvent,
@@ -31,6 +32,9 @@ import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
 import { confirmMoves } from './confirm-moves.ts';
 import { findShop, requireEvent, type Shop, withDatabase } from './shop-database.ts';
+
+/** A single wait is normal during a sale. */
+const WAITS_BEFORE_NOTE = 2;
 
 interface Options {
   readonly data?: string;
@@ -87,9 +91,7 @@ export async function initEvent(
 
 /** Reads event files and prints their warnings. */
 export function readFiles(context: Context, files: readonly string[]): EventFile[] {
-  const events = readEventFiles(files);
-  for (const warning of events.flatMap(({ warnings }) => warnings)) context.note(`warning: ${formatProblem(warning)}`);
-  return events;
+  return readEventFiles(files, (warning) => context.note(`warning: ${formatProblem(warning)}`));
 }
 
 export async function applyFiles(
@@ -102,6 +104,14 @@ export async function applyFiles(
   const names = new Map(events.map(({ details }) => [details.eventId, performanceName(details)]));
   const nameOf = (eventId: string): string => names.get(eventId) ?? eventId;
   const shop = dryRun && options.data === undefined ? findShopIfAny(context) : findShop(options.data);
+  let isStoring = false;
+  let waits = 0;
+  const onProgress = ({ type, eventId }: ApplyProgress): void => {
+    isStoring ||= type === 'storing';
+    waits = type === 'waiting' ? waits + 1 : 0;
+    if (waits === WAITS_BEFORE_NOTE)
+      context.note(`${eventId} waits for a lock that another session holds in the database.`);
+  };
   const results =
     shop === null
       ? events.map(asNew)
@@ -109,11 +119,14 @@ export async function applyFiles(
           const plan = () => applyEventDefinitions(database, events, { dryRun: true });
           if (dryRun) return plan();
           if (options.yes !== true && options.json !== true) await confirmMoves(context, nameOf, plan);
-          return applyEventDefinitions(database, events);
+          return applyEventDefinitions(database, events, { onProgress }).catch((error: unknown) => {
+            if (isStoring) context.note('Some changes may be stored. Run the command again to apply the rest.');
+            throw error;
+          });
         });
   const refused = results.flatMap(({ eventId, refusals }) => refusals.map((refusal) => `${eventId}: ${refusal}`));
   const lines = results.flatMap(({ eventId, outcome, seats, changes, notes }) => {
-    const isStored = !dryRun && refused.length === 0;
+    const isStored = isStoring || (!dryRun && refused.length === 0);
     const verb = isStored || outcome === 'unchanged' || outcome === 'refused' ? outcome : `would be ${outcome}`;
     const link = isStored && shop?.shopUrl ? [`${shop.shopUrl}/hall/${eventId}`] : [];
     // The changes of a new event include its name and its start.
@@ -122,7 +135,8 @@ export async function applyFiles(
     return [`${eventId}: ${verb}, ${seats.toLocaleString('en')} seats`, ...details.map((line) => `  ${line}`)];
   });
   await print(context, options, { dryRun, events: results } satisfies EventsApplyOutput, lines);
-  if (refused.length > 0) throw new OperationError(refused.join('\n'), 'nothing was changed');
+  if (refused.length > 0)
+    throw new OperationError(refused.join('\n'), isStoring ? 'all other files were applied' : 'nothing was changed');
 }
 
 function findShopIfAny(context: Context): Shop | null {
