@@ -184,7 +184,7 @@ it('E19: moves that were not mailed yet become one notice, or none if the event 
 it('E19: an order whose contact is stored during a move gets one notice, and a later order none', async () => {
   const [{ order, record }, later] = [await place('early@example.org'), await place('later@example.org')];
   await Promise.all([capture(order), capture(later.order)]);
-  const reservations = stored.database.updateTable('reservations').set({ occurred_at: MAY });
+  const reservations = stored.database.updateTable('reservations').set({ occurred_at: MAY, recorded_at: MAY as never });
   await reservations.where('order_id', '=', later.order.orderId).execute();
   const { consuming } = await stored.database.transaction().execute(async (transaction) => {
     await move({ startsAt: APRIL }, transaction);
