@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import {
   DatabaseBatches,
@@ -19,7 +20,12 @@ import { SettlementService } from './settlement.service.ts';
 const CANCELLATION_INTERVAL_MS = 1000;
 /** A worker's transaction that began before an event was cancelled can still confirm an order. It ends long before this. */
 const RECENT_CANCELLATION_MS = 120_000;
-const ORDERS_PER_TRANSACTION = 500;
+const ORDERS_PER_TRANSACTION = 100;
+/**
+ * Each cancelled seat becomes a record in the partitions of new orders, and costs the relay and the workers more than it costs
+ * here. So each transaction is followed by a pause of several times its length, in which they catch up (E25).
+ */
+const CANCELLATION_PAUSE = { factor: 5, maxMs: 5000 };
 /** The first search looks back this far. That is longer than the retention of a message, and than an authorization lasts. */
 const FIRST_SEARCH_MS = 30 * 24 * 3_600_000;
 /** Later searches overlap by this much, because an order with several seats can be decided long after it was stored. */
@@ -94,9 +100,14 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
       );
     };
     let result: RoundResult = 'idle';
-    while (!this.#loop.signal.aborted && (await this.#batches.run(cancelBatch)) > 0) {
+    const { signal } = this.#loop;
+    while (!signal.aborted) {
+      const startedAt = performance.now();
+      if ((await this.#batches.run(cancelBatch)) === 0) break;
       round.advance();
       result = undefined;
+      const pauseMs = Math.min(CANCELLATION_PAUSE.factor * (performance.now() - startedAt), CANCELLATION_PAUSE.maxMs);
+      await sleep(pauseMs, undefined, { signal }).catch(() => {});
     }
     return result;
   }
