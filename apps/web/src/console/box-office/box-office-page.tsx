@@ -6,6 +6,7 @@ import { countOf, formatMoney } from '../../page/formats.ts';
 import { type Failure, isRefusal, sendRequest } from '../../page/http.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { FailureMessage, Loading, Page } from '../page.tsx';
+import { performanceOf } from '../performance-of.ts';
 import styles from './box-office.module.css';
 import { IssuedOrder } from './issued-order.tsx';
 import { SeatButtons } from './seat-buttons.tsx';
@@ -46,7 +47,7 @@ export default function BoxOfficePage() {
           <a href={`/sale?event=${eventId}`}>Sale</a> <b>Box office</b>
         </>
       }
-      heading={`Issue tickets for ${offer.performance}`}
+      heading={`Issue tickets for ${performanceOf(offer)}`}
       lead="This also works for blocked seats, and before and after the online sale. No card is charged."
     >
       <FailureMessage failure={failure} />

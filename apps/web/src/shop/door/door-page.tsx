@@ -38,7 +38,8 @@ const listOrder = remembered('seatlog.door-list-order');
 export default function DoorPage() {
   const { value: events, failure } = usePolled<readonly DoorEvent[]>('/door/events', POLL_MS);
   const event = events?.find(({ eventId }) => eventId === chosenEventId.value);
-  useTitle(event === undefined ? 'Door' : `Door of ${performanceName(event)}`);
+  // An API of 0.10.0 sends no start.
+  useTitle(event?.startsAt === undefined ? 'Door' : `Door of ${performanceName(event)}`);
   return (
     <main class={styles['door']}>
       <header>
