@@ -23,7 +23,7 @@ export function SeatList({ hall, openSection, onToggle }: SeatListProps) {
       {hall.layout.sections
         .filter(({ isStanding }) => !isStanding)
         .map((section) => (
-          <Section key={section.index} hall={hall} section={section} openSection={openSection} onToggle={onToggle} />
+          <Section key={section.name} hall={hall} section={section} openSection={openSection} onToggle={onToggle} />
         ))}
     </div>
   );
@@ -50,7 +50,7 @@ function Section({ hall, section, openSection, onToggle }: SeatListProps & { rea
       {isOpen && (
         <ul>
           {section.rows.map((row) => (
-            <Row key={row.index} hall={hall} row={row} onToggle={onToggle} />
+            <Row key={row.order} hall={hall} row={row} onToggle={onToggle} />
           ))}
         </ul>
       )}

@@ -1,5 +1,5 @@
 /** The seat map, the basket and the payment. */
-import { computed, useSignal } from '@preact/signals';
+import { computed, signal, type Signal, useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
 import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
@@ -12,6 +12,7 @@ import { Payment } from './basket/payment.ts';
 import { DrawingBoundary } from '../seat-map/drawing-boundary.tsx';
 import { Hall } from '../seat-map/hall.ts';
 import { Legend } from '../seat-map/legend.tsx';
+import { sameSection } from '../seat-map/same-section.ts';
 import { SeatList } from '../seat-map/seat-list.tsx';
 import { SeatMap } from '../seat-map/seat-map.tsx';
 import { Icon } from '../theme/icon.tsx';
@@ -69,23 +70,24 @@ interface HallViewProps {
   readonly onNewRevision: (revision: number) => void;
 }
 
+/** A change of the event replaces these, but not the page, which has the focus and what the buyer has typed. */
+interface HallModels {
+  readonly hall: Hall;
+  readonly basket: Basket;
+  readonly payment: Payment;
+  readonly openSection: Signal<number | null>;
+}
+
 function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const navigation = useRef(useLocation());
   const isOpen = useRef(false);
   const { view: requestedView = isNarrow.peek() ? 'list' : 'map' } = navigation.current.query;
   const view = useSignal<HallView>(requestedView === 'list' ? 'list' : 'map');
-  const openSection = useSignal<number | null>(view.peek() === 'list' ? 0 : null);
-  // A change of the event replaces these, but not the page, which has the focus and what the buyer has typed.
-  const previous = useRef<{ readonly hall: Hall; readonly basket: Basket } | null>(null);
-  const { hall, basket, payment } = useMemo(() => {
+  const previous = useRef<HallModels | null>(null);
+  const { hall, basket, payment, openSection } = useMemo(() => {
     const hall = new Hall(plan, shop.mapUrl, onNewRevision);
     const onPlaceRequired = () => openWaitingPage(plan.eventId);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
-    if (previous.current !== null) {
-      hall.continueFrom(previous.current.hall);
-      basket.continueFrom(previous.current.basket);
-    }
-    previous.current = { hall, basket };
     const onAccepted = (token: string) => {
       if (!isOpen.current) return;
       keepPlanOfOrder(token, plan);
@@ -98,8 +100,17 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     };
     const isTraced = shop.consoleUrl !== null;
     const payment = new Payment({ layout: hall.layout, basket, userId, isTraced, onAccepted, onChallenge });
-    return { hall, basket, payment };
-  }, [plan, shop, onNewRevision]);
+    const openSection = signal(view.peek() === 'list' ? 0 : null);
+    const old = previous.current;
+    if (old !== null) {
+      hall.continueFrom(old.hall);
+      basket.continueFrom(old.basket);
+      payment.isInDoubt.value = old.payment.isInDoubt.peek();
+      openSection.value = sameSection(old.openSection.peek(), old.hall.layout, hall.layout);
+    }
+    previous.current = { hall, basket, payment, openSection };
+    return previous.current;
+  }, [plan, shop, onNewRevision, view]);
 
   const name = performanceName(plan);
   useTitle(turnEndsAt === null ? name : texts.turnTitle(name));

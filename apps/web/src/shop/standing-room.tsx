@@ -26,7 +26,7 @@ export function StandingRoom({ hall, basket, onStep }: StandingRoomProps) {
   return (
     <ul class={styles['standing']} aria-label={texts.standingRoom}>
       {sections.map((section) => (
-        <li key={section.index} data-price={colourOfSection(section)}>
+        <li key={section.name} data-price={colourOfSection(section)}>
           <p>
             <b>{section.label}</b>
             <small>

@@ -13,7 +13,9 @@ export function useKeptFocus(layout: HallLayout): number | null {
   const focused = previous === layout ? null : (document.activeElement as HTMLElement | null);
   useEffect(() => {
     if (focused === null || focused.isConnected || document.activeElement !== document.body) return;
-    const successor = [...document.querySelectorAll('button')].find((button) => nameOf(button) === nameOf(focused));
+    const successor = [...document.querySelectorAll('button')].find(
+      (button) => nameOf(button, layout) === nameOf(focused, previous),
+    );
     if (successor === undefined) focusHeading();
     else successor.focus({ preventScroll: true });
   }, [layout]);
@@ -21,6 +23,6 @@ export function useKeptFocus(layout: HallLayout): number | null {
   return seat === undefined ? null : layout.seatOf(previous.seatIdOf(Number(seat)));
 }
 
-function nameOf(control: HTMLElement): string | null {
-  return control.dataset['section'] ?? control.ariaLabel ?? control.textContent;
+function nameOf(control: HTMLElement, layout: HallLayout): string | null {
+  return layout.sections[Number(control.dataset['section'])]?.name ?? control.ariaLabel ?? control.textContent;
 }
