@@ -21,6 +21,18 @@ it.each([
   expect(searchEvents(events, search, ({ name }) => name)).toEqual(found.map((index) => events[index]));
 });
 
+it.each([
+  ['1914-1918', 'Songs of 1914–1918', 'Songs of 1914–1919'],
+  ['kids 3-6', 'Kids 3 – 6', 'Kids 13–6'],
+  ['2026-27', 'Season 2026/27', 'Season 2026, 27 May'],
+  ['2026/202', 'Season 2026/2027', 'Season 2025/2026'],
+  ['1-2', 'Sonatas 1-2-3', 'Sonatas 1-23'],
+  ['2:22', '2:22 AM', '12:22 AM'],
+  ['2:22am', '2:22 AM', '2:22 PM'],
+])('finds the numbers %j in %j, and not in %j', (search, name, other) => {
+  expect(searchEvents([{ name }, { name: other }], search, (event) => event.name)).toEqual([{ name }]);
+});
+
 const season = [
   { name: 'Hamlet', startsAt: '2020-03-27T19:30-04:00' },
   { name: 'Hamlet', startsAt: '2020-04-03T07:30-04:00' },

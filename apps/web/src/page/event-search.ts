@@ -17,7 +17,7 @@ export const searchTexts = {
 /**
  * Returns the events whose text has all words of the search, in any order and without regard to case and accents. A
  * number of one or two digits must match as a whole, so that `1 May` finds neither `18 May` nor `19:30`. A date or time in
- * digits matches the start, or the same characters in the text, as in the name `2:22`.
+ * digits matches the start, or the same numbers in the text, as in the names `2:22` and `Season 2026/27`.
  */
 export function searchEvents<Event extends Partial<Performance>>(
   events: readonly Event[],
@@ -25,18 +25,29 @@ export function searchEvents<Event extends Partial<Performance>>(
   textOf: (event: Event) => string,
 ): readonly Event[] {
   const plain = search.normalize('NFKC').toLowerCase();
-  const dates = plain.match(TYPED_DATE) ?? [];
+  const dates = (plain.match(TYPED_DATE) ?? []).map((typed) => ({ typed, inText: patternOf(typed) }));
   const wanted = wordsOf(plain.replaceAll(TYPED_DATE, ' ')).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
   if (wanted.length + dates.length === 0) return events;
   return events.filter((event) => {
-    const text = textOf(event).toLowerCase();
+    const text = textOf(event).normalize('NFKC').toLowerCase();
     const words = ` ${wordsOf(text).join(' ')} `;
     return wanted.every((word) => words.includes(word)) && dates.every((date) => hasDate(event, text, date));
   });
 }
 
-function hasDate({ startsAt, timeZone }: Partial<Performance>, text: string, typed: string): boolean {
-  if (text.match(TYPED_DATE)?.includes(typed)) return true;
+interface TypedDate {
+  readonly typed: string;
+  readonly inText: RegExp;
+}
+
+/** Dashes, slashes and dots stand for each other. The last number may be incomplete if it has three digits or more. */
+function patternOf(typed: string): RegExp {
+  const numbers = typed.replaceAll(/[-/.]/g, ' ?[\\p{Pd}/.] ?').replace(/(\d) ?([ap])/, '$1 ?$2');
+  return new RegExp(`(^|\\D)0?${numbers}${/\d{3}$/.test(typed) ? '' : '(?!\\d)'}`, 'u');
+}
+
+function hasDate({ startsAt, timeZone }: Partial<Performance>, text: string, { typed, inText }: TypedDate): boolean {
+  if (inText.test(text)) return true;
   return startsAt !== undefined && canMean(typed, venueClock({ startsAt, timeZone }));
 }
 
