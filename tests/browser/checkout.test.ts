@@ -180,6 +180,25 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect(await page.getByText("You haven't been charged").count()).toBe(0);
   });
 
+  it('W8: shows a remedy next to the doubt about an order, and keeps the doubt after a declined card', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    for (const [status, code, text] of [
+      [400, 'VALIDATION', 'Please check your details'],
+      [401, 'SESSION_REQUIRED', 'Please allow cookies'],
+      [402, 'PAYMENT_DECLINED', 'Your card was declined'],
+    ] as const) {
+      const json = new BookingError(status, code).problem;
+      await page.route('**/events/*/reservations', (route) => route.fulfill({ status, json }));
+      await page.route('**/events/*/reservations', (route) => route.abort(), { times: 1 });
+      await pay(page);
+      await page.getByRole('form').getByText(text).waitFor();
+      expect(await page.getByText("We can't tell whether your order went through.").count()).toBe(1);
+      expect(await page.getByText("You haven't been charged").count()).toBe(0);
+    }
+  });
+
   it('P7: goes to the bank and back, and pays through the Payment Element', async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
     const page = await openPage(shop.url);

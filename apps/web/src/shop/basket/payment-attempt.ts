@@ -10,7 +10,7 @@ import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
-import { classifyFailure, hasEndedAttempt, provesUnpaid } from './payment-outcome.ts';
+import { classifyFailure, hasEndedAttempt, needsRemedy, provesUnpaid } from './payment-outcome.ts';
 import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
 import { tabStorage } from '../../page/storage.ts';
@@ -104,8 +104,9 @@ function forget(payment: Payment): void {
 function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
   const { basket } = payment.options;
   tabStorage.removeItem(payment.storageKey);
-  payment.isInDoubt.value = wasUnknown && !provesUnpaid(problem);
-  const isShownInBasket = payment.isInDoubt.peek() || problem?.code === 'SEAT_TAKEN';
+  const isInDoubt = wasUnknown && !provesUnpaid(problem);
+  if (isInDoubt) payment.isInDoubt.value = true;
+  const isShownInBasket = (isInDoubt && !needsRemedy(problem)) || problem?.code === 'SEAT_TAKEN';
   payment.state.value = { type: 'ready', problem: isShownInBasket ? null : problem };
   basket.setPrices(problem?.prices ?? []);
   basket.unlock();

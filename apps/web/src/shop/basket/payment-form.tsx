@@ -30,6 +30,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   const state = payment.state.value;
   const problem = state.type === 'ready' ? state.problem : null;
   const isHeld = basket.timer.secondsLeft.value !== null;
+  const isInDoubt = payment.isInDoubt.value;
   const isSending = state.type === 'sending';
 
   useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);
@@ -70,11 +71,11 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
       <SaleTerms hall={hall} isFree={isFree} />
       {problem !== null && (
         <p class="message alarm" id="problem" role="alert">
-          {texts.problem(problem, isHeld)}
+          {texts.problem(problem, isHeld, isInDoubt)}
         </p>
       )}
       {state.type === 'waiting' ? (
-        <Waiting state={state} isHeld={isHeld} />
+        <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
       ) : (
         <div class={styles['actions']}>
           {/* Not disabled while sending, because the button has the focus. */}
@@ -95,13 +96,14 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
 interface WaitingProps {
   readonly state: Extract<PaymentState, { readonly type: 'waiting' }>;
   readonly isHeld: boolean;
+  readonly isInDoubt: boolean;
 }
 
 /** Replaces the pay button, and takes its focus, until the same request has been repeated. */
-function Waiting({ state, isHeld }: WaitingProps) {
+function Waiting({ state, isHeld, isInDoubt }: WaitingProps) {
   const message = useRef<HTMLDivElement>(null);
   useEffect(() => message.current?.focus({ preventScroll: true }), []);
-  const { title, hint } = texts.waiting(state.failure, isHeld);
+  const { title, hint } = texts.waiting(state.failure, isHeld, isInDoubt);
   return (
     <div ref={message} class="message" role="status" tabIndex={-1}>
       <b>{title}</b>

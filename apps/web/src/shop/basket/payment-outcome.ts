@@ -38,6 +38,11 @@ export function provesUnpaid(problem: Failure['problem']): boolean {
   return problem?.code === 'PAYMENT_DECLINED' || problem?.holder === 'card' || hasEndedAttempt(problem);
 }
 
+/** Returns whether the buyer must correct something, whatever has become of the attempt's other requests. */
+export function needsRemedy(problem: Failure['problem']): boolean {
+  return problem?.code === 'VALIDATION' || problem?.code === 'SESSION_REQUIRED';
+}
+
 /** `wasUnknown` and `retries` describe the attempt before this failure. */
 export function classifyFailure({ problem, status }: Failure, wasUnknown: boolean, retries: number): FailureType {
   if (problem?.reason === 'payment_processing' && status >= 500) return 'bank';

@@ -59,16 +59,23 @@ export const paymentTexts = {
     "The card form hasn't loaded yet, and we keep trying. If you use a blocker, please allow stripe.com.",
   stripeUnavailable:
     "The card form can't be loaded. Please check your connection and any blocker, and reload the page.",
-  problem: (problem: Problem, isHeld: boolean): string => {
+  problem: (problem: Problem, isHeld: boolean, isInDoubt = false): string => {
     // Without its session, the page cannot find out what became of an earlier request.
     if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
     const [cause, next] = explain(problem);
+    if (isInDoubt)
+      return problem.code === 'VALIDATION'
+        ? `Please check your details: ${problem.detail}.`
+        : `${cause} ${next}`.trimEnd();
     const areKept = isHeld && !problem.code.startsWith('SALE_');
     return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();
   },
-  waiting: (failure: 'retry' | 'busy' | 'bank' | 'unknown', isHeld: boolean) =>
+  waiting: (failure: 'retry' | 'busy' | 'bank' | 'unknown', isHeld: boolean, isInDoubt = false) =>
     ({
-      retry: { title: "You haven't been charged.", hint: 'The payment did not go through. We are trying again.' },
+      retry: {
+        title: isInDoubt ? 'This try has cost nothing.' : "You haven't been charged.",
+        hint: 'The payment did not go through. We are trying again.',
+      },
       busy: { title: "It's very busy right now.", hint: isHeld ? 'Your seats are still held.' : 'You are in line.' },
       bank: {
         title: 'Your bank is working on the payment.',

@@ -34,7 +34,7 @@ export interface PaymentOptions {
 }
 
 export class Payment {
-  /** True if the previous attempt has ended without its outcome, so that its order may exist. */
+  /** True once an attempt has ended without its outcome. Its order may exist, whatever becomes of later attempts. */
   readonly isInDoubt = signal(false);
   readonly state: Signal<PaymentState> = signal({ type: 'ready', problem: null });
   readonly options: PaymentOptions;
