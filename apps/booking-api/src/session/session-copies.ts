@@ -29,6 +29,11 @@ export function firstSession(latest: string, copies: readonly Cookie[]): string 
   return sessions.at(sessions[0] === latest ? -1 : 0) ?? latest;
 }
 
+/** Includes both ends, because one is the copy of the first session. If that stayed, `firstSession` would choose another. */
+export function copiesToDelete(copies: readonly Cookie[], max: number): readonly Cookie[] {
+  return copies.filter((_, index) => index < max - 1 || index === copies.length - 1);
+}
+
 export function isFirstVisit(copies: readonly Cookie[], now: number): boolean {
   return copies.some(([name]) => Math.abs(now - Number.parseInt(name.split('.')[1] ?? '', 36)) < FIRST_VISIT_MS);
 }

@@ -5,7 +5,7 @@ import { acceptedSecrets, BookingProblem, signSession, type TokenSecrets, verify
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { parseCookie, stringifySetCookie } from 'cookie';
 import type { Configuration } from '../configuration.ts';
-import { type Cookie, copiesOf, copyName, firstSession, isFirstVisit } from './session-copies.ts';
+import { type Cookie, copiesOf, copiesToDelete, copyName, firstSession, isFirstVisit } from './session-copies.ts';
 
 export const SESSION_COOKIE = 'seatlog-session';
 
@@ -50,9 +50,11 @@ export class SessionService {
     const id = known ?? newSessionId();
     const session = signSession(id, this.configuration.TOKEN_SECRET);
     this.#remember(session, id);
-    const names = known === null ? [name, copyName(name, id, now)] : [name];
-    const deleted = copies.slice(0, MAX_FURTHER_COOKIES).map(([copy]) => setCookie(copy, '', headers));
-    return { id, cookies: [...names.map((each) => setCookie(each, session, headers)), ...deleted] };
+    const own = setCookie(name, session, headers);
+    const others = copiesToDelete(copies, MAX_FURTHER_COOKIES).map(([copy]) => setCookie(copy, '', headers));
+    if (known === null) others.push(setCookie(copyName(name, id, now), session, headers));
+    // Some programs keep only the first Set-Cookie header, and some only the last.
+    return { id, cookies: others.length === 0 ? [own] : [own, ...others, own] };
   }
 
   /** Returns the session id, or null if the request has no valid session. A bearer token overrides the cookie. */

@@ -137,6 +137,21 @@ describe.each(['oldest', 'newest'])(
       expect([...jar.keys()]).toEqual(['seatlog-session']);
     });
 
+    it('keeps the first session while it deletes more copies than fit into one response', () => {
+      const [first] = Array.from({ length: 20 }, (_, now) => receive(sessions.renew({}, now)));
+      for (let visit = 0; visit < 3; visit++) expect(receive(sessions.renew(headers(), 3_600_000))).toBe(first);
+      expect([...jar.keys()]).toEqual(['seatlog-session']);
+    });
+
+    it('sends the session in the first and in the last header, for programs that keep only one', () => {
+      const first = sessions.renew({}, 0);
+      receive(first);
+      for (const { cookies } of [first, sessions.renew(headers(), 3_600_000)]) {
+        const ids = [0, -1].map((index) => sessions.identify({ cookie: cookies.at(index)?.split(';')[0] }));
+        expect(ids).toEqual([first.id, first.id]);
+      }
+    });
+
     it('does not bring back a session that was replaced or deleted', () => {
       receive(sessions.renew({}));
       const session = sessions.create();

@@ -62,7 +62,7 @@ export class Browser implements Transport {
     const cookies = response.status === null ? '' : (response.raw?.headers['set-cookie'] ?? '');
     const [, session] = /seatlog-session=([^;]+)/.exec(cookies) ?? [];
     if (session !== undefined) {
-      this.#headers['cookie'] = cookies.match(/seatlog-session[^=]*=[^;]+/g)?.join('; ') ?? '';
+      this.#headers['cookie'] = [...new Set(cookies.match(/seatlog-session[^=]*=[^;]+/g))].join('; ');
       this.session = session;
     }
     return response;
