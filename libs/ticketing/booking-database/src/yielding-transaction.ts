@@ -11,9 +11,11 @@ import { setsRevisions } from './expressions.ts';
 import type { BookingTransaction } from './transaction.ts';
 
 /** Below PostgreSQL's `deadlock_timeout`, so that this side of a deadlock ends, and not the worker. */
-const LOCK_TIMEOUT_MS = 500;
-/** Lets the workers catch up between two attempts. */
-const PAUSE_MS = 1000;
+const FIRST_LOCK_TIMEOUT_MS = 500;
+/** The timeout doubles up to this, because slow workers may always hold one of the seats. A worker retries after a deadlock. */
+const MAX_LOCK_TIMEOUT_MS = 2000;
+/** The pause between two attempts lets the workers catch up, so it is a multiple of the lock timeout. */
+const PAUSE_FACTOR = 2;
 const MAX_WAIT_MS = 120_000;
 /** Comparing the seats of a stadium takes seconds between two statements. */
 const MAX_IDLE_MS = 30_000;
@@ -48,7 +50,8 @@ export async function inYieldingTransaction<T>(
   let deadline: number | undefined;
   const maxIdle = (ms: number): RawBuilder<unknown> =>
     setLocal({ idle_in_transaction_session_timeout: ms * 2 ** lostConnections });
-  for (;;) {
+  for (let timeoutMs = FIRST_LOCK_TIMEOUT_MS; ; timeoutMs = Math.min(2 * timeoutMs, MAX_LOCK_TIMEOUT_MS)) {
+    const limits = setLocal({ lock_timeout: timeoutMs, ...TCP_LIMITS });
     try {
       return await database
         .transaction()
@@ -68,18 +71,17 @@ export async function inYieldingTransaction<T>(
         onWait();
       } else throw cause;
     }
-    await sleep(PAUSE_MS);
+    await sleep(PAUSE_FACTOR * timeoutMs);
   }
 }
 
 /** A session is not idle in the middle of a message, so only TCP notices a machine that vanishes then. */
-const limits = setLocal({
-  lock_timeout: LOCK_TIMEOUT_MS,
+const TCP_LIMITS = {
   tcp_keepalives_idle: 2,
   tcp_keepalives_interval: 1,
   tcp_keepalives_count: 3,
   tcp_user_timeout: 5000,
-});
+};
 
 function setLocal(settings: Readonly<Record<string, number>>): RawBuilder<unknown> {
   return sql.join(Object.entries(settings).map(([name, value]) => sql`set_config(${name}, ${String(value)}, true)`));

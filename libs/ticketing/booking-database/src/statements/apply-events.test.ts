@@ -8,6 +8,7 @@ import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from '../catalogue-limits.ts';
 import { migrate } from '../migrate.ts';
 import { readMigrations } from '../migration-files.ts';
 import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
+import { inYieldingTransaction } from '../yielding-transaction.ts';
 import { type ApplyProgress, applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
 import { cancelEvent } from './cancel-orders.ts';
 import { readPackedHalls } from './packed-halls.ts';
@@ -255,6 +256,20 @@ describe('applying an event file', () => {
         expect(await seats()).toEqual(fileOf().hall.seats);
       },
     );
+
+    it('waits longer for a lock with each attempt, up to a limit', async () => {
+      const timeouts: unknown[] = [];
+      await inYieldingTransaction(
+        fixture.database,
+        () => {},
+        async ({ transaction }) => {
+          const { rows } = await sql<{ lock_timeout: string }>`SHOW lock_timeout`.execute(transaction);
+          timeouts.push(rows[0]?.lock_timeout);
+          if (timeouts.length < 4) await sql`DO $$ BEGIN RAISE lock_not_available; END $$`.execute(transaction);
+        },
+      );
+      expect(timeouts).toEqual(['500ms', '1s', '2s', '2s']);
+    });
 
     it('sells a large hall at its old prices until all its seats are written', async () => {
       await apply(large(80));
