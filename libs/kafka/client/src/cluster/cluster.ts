@@ -41,6 +41,7 @@ export class Cluster {
         metadata: this.metadata,
         bootstrapCount: this.#bootstrap.length,
         connections: () => this.#managedConnections().flatMap(({ current }) => current ?? []),
+        isRefreshing: () => this.#refresher.isRunning,
         requestRefresh: () => this.requestRefresh(),
       },
       settings.ports,

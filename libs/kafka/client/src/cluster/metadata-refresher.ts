@@ -58,6 +58,10 @@ export class MetadataRefresher {
     this.#anyConnection = anyConnection;
   }
 
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
   listen(listener: MetadataListener): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

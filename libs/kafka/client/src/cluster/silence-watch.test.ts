@@ -107,3 +107,21 @@ it('requests no metadata while all responses come in time', async () => {
   await mockTime.advance(60_000);
   expect(cluster.countOf('Metadata')).toBe(before);
 });
+
+it('repeats no request to a slow broker that has several bootstrap addresses', async () => {
+  const { client, cluster, mockTime } = createHarness({ brokers: 'bootstrap:9092,bootstrap:9093' });
+  cluster.script(apis.describeCluster, () => 'drop-request');
+  void Promise.allSettled([client.admin().describeCluster()]);
+  await mockTime.advance(25_000);
+  expect(cluster.countOf('DescribeCluster')).toBe(1);
+});
+
+it.each([650, 1300])('requests no metadata while it is idle on a link that takes %i ms each way', async (latencyMs) => {
+  const { client, cluster, mockTime } = setUp('broker-1:9092,broker-2:9092');
+  cluster.latencyMs = latencyMs;
+  await mockTime.until(client.admin().listTopics());
+  await mockTime.advance(30_000);
+  const before = cluster.countOf('Metadata');
+  await mockTime.advance(60_000);
+  expect(cluster.countOf('Metadata')).toBe(before);
+});

@@ -22,6 +22,7 @@ export interface WatchedCluster {
   readonly bootstrapCount: number;
   /** Includes those that are still connecting. */
   connections(): readonly BrokerConnection[];
+  isRefreshing(): boolean;
   requestRefresh(): void;
 }
 
@@ -30,7 +31,8 @@ export class SilenceWatch {
   readonly #ports: Ports;
   /** The end of each suspicion, by address. */
   readonly #suspects = new Map<string, number>();
-  #maxBrokers: number;
+  /** The most that the metadata has listed. Bootstrap addresses do not count, because several can name one broker. */
+  #maxBrokers = 0;
   #checkAt = Infinity;
   #nextRefreshAt = -Infinity;
   #cancelCheck: Cancel | null = null;
@@ -38,13 +40,12 @@ export class SilenceWatch {
   constructor(cluster: WatchedCluster, ports: Ports) {
     this.#cluster = cluster;
     this.#ports = ports;
-    this.#maxBrokers = cluster.bootstrapCount;
   }
 
   /** Checks the connections at this time. One timer serves all of them. A single broker needs none: it has no successor. */
   expect(overdueAt: number): void {
     const checkAt = Math.max(overdueAt, this.#nextRefreshAt);
-    if (checkAt >= this.#checkAt || this.#maxBrokers < 2) return;
+    if (checkAt >= this.#checkAt || Math.max(this.#maxBrokers, this.#cluster.bootstrapCount) < 2) return;
     const { clock, timers } = this.#ports;
     this.#cancelCheck?.();
     this.#checkAt = checkAt;
@@ -96,7 +97,8 @@ export class SilenceWatch {
     }
     if (earliest <= now) {
       this.#nextRefreshAt = now + Math.min(Math.max(shortestWaitMs * PAUSE.shareOfWait, PAUSE.minMs), PAUSE.maxMs);
-      this.#cluster.requestRefresh();
+      // On a slow link, the refresh itself is overdue, and each one would cause the next.
+      if (!this.#cluster.isRefreshing()) this.#cluster.requestRefresh();
     }
     this.expect(earliest);
   }
