@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { authorizationErrorOf, createStripeClient, send } from './stripe-client.ts';
 
 /** A provider that responds only when the test does. */
@@ -55,6 +56,26 @@ it.each([401, 429])('P17: after a copy, the response %i to the original leaves t
   const result = authorize();
   respond((await twins()).original, status);
   expect(await result).toMatchObject({ type: 'StripeConnectionError' });
+});
+
+it.each([
+  [409, { isFinal: true }],
+  [503, { type: 'StripeConnectionError' }],
+  [null, { type: 'StripeConnectionError' }],
+])('P17: a stored 500 is final only if the copy was refused (response to the copy: %s)', async (status, expected) => {
+  const { twins, authorize } = await setUp();
+  const result = authorize();
+  const { original, copy } = await twins();
+  // While the clock stands still, no second copy is due.
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
+  if (status !== null) {
+    respond(copy, status);
+    await once(copy.req.socket, 'close');
+    await sleep(50);
+  }
+  respond(original.setHeader('stripe-should-retry', 'false'), 500);
+  expect(await result).toMatchObject(expected);
 });
 
 it('copies a read, but no refund', async () => {
