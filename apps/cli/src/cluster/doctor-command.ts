@@ -33,7 +33,7 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       const { checkShop } = await import('../sale/shop-checks.ts');
       findings.push(...(await abortable(checkShop(context.terminal.env), context.terminal.signal)));
       const { checkWork } = await import('../sale/work-checks.ts');
-      const ofWork = await abortable(checkWork(context), context.terminal.signal);
+      const ofWork = await abortable(checkWork(context, isClusterHealthy), context.terminal.signal);
       const { checkClocks } = await import('../sale/clock-checks.ts');
       const ofClocks = await abortable(checkClocks(context, isClusterHealthy), context.terminal.signal);
       findings.push(...ofWork, ...ofClocks);

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetterRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
+import { freePort } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
 
@@ -37,6 +38,15 @@ it('T20: doctor warns of a dead letter and fails for a stall, each with its reco
     code: 1,
     stdout: expect.stringMatching(/✗ refund-notifier: replay of refunds .* at offset 1\n.*seatlog recover/),
   });
+});
+
+it('doctor does not ask a cluster that it cannot reach about the consumers', { tags: 'long' }, async () => {
+  const { run } = await withBroker();
+  await using stored = await databaseFixture();
+  const env = { BROKERS: `127.0.0.1:${await freePort()}`, DATABASE_URL: stored.url };
+  const { code, stdout } = await run('doctor', { env });
+  expect([code, stdout]).toEqual([1, expect.stringContaining('no service reports work that is stuck')]);
+  expect(stdout).not.toContain('progress of the consumers');
 });
 
 it('T24: doctor names the partition and the member that make no progress, but not a backlog that shrinks', {

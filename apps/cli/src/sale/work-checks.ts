@@ -17,7 +17,7 @@ import { checkPartitions } from './partition-checks.ts';
 import { withDatabase } from './shop-database.ts';
 
 /** Checks the shop of DATABASE_URL, else the demo whose brokers the command uses. Returns nothing without either. */
-export async function checkWork(context: Context): Promise<Finding[]> {
+export async function checkWork(context: Context, isClusterHealthy: boolean): Promise<Finding[]> {
   const databaseUrl =
     context.terminal.env['DATABASE_URL'] ||
     findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl;
@@ -34,8 +34,8 @@ export async function checkWork(context: Context): Promise<Finding[]> {
   }).catch((error: unknown): Finding[] => [
     { status: 'warning', message: `cannot check for work that is stuck: ${errorMessage(error)}` },
   ]);
-  // During a replay, the groups wait on purpose.
-  if (!isReplaying) findings.push(...(await checkPartitions(context)));
+  // During a replay, the groups wait on purpose. Requests to a cluster that is not healthy may only time out.
+  if (isClusterHealthy && !isReplaying) findings.push(...(await checkPartitions(context)));
   return findings.length > 0 ? findings : [{ status: 'ok', message: 'no service reports work that is stuck' }];
 }
 
