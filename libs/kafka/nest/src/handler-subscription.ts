@@ -72,7 +72,8 @@ export class HandlerSubscription {
   #progress: PollProgress | null = null;
   /** Settles when the calls of the latest poll have ended. */
   #processing: Promise<unknown> = Promise.resolve();
-  #handOver: HandOver | null = null;
+  /** Resolves when hand-overs are enabled, which can be after the start. */
+  readonly #handOver = Promise.withResolvers<HandOver>();
   /** Set from a hand-over until the consumer joins again. */
   #absence: { readonly since: number; readonly reason: string } | null = null;
   #wasAssigned = false;
@@ -123,11 +124,14 @@ export class HandlerSubscription {
   }
 
   start(onFatalError: (error: unknown) => void, checkStores?: () => Promise<void>): void {
-    const { groupId } = this.#options;
-    if (checkStores !== undefined && groupId !== undefined) {
-      this.#handOver = new HandOver({ admin: this.#client.admin(), time: this.#time, groupId, checkStores });
-    }
+    if (checkStores !== undefined) this.enableHandOver(checkStores);
     this.#running = this.#run().catch(onFatalError);
+  }
+
+  enableHandOver(checkStores: () => Promise<void>): void {
+    const { groupId } = this.#options;
+    if (groupId === undefined) return;
+    this.#handOver.resolve(new HandOver({ admin: this.#client.admin(), time: this.#time, groupId, checkStores }));
   }
 
   /**
@@ -177,9 +181,7 @@ export class HandlerSubscription {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
-        await (this.#handOver === null
-          ? this.#consume(new AbortController().signal)
-          : this.#consumeOrHandOver(this.#handOver));
+        await this.#consumeOrHandOver();
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof PartitionsLostError || isTransientCommitError(error))) this.#failures += 1;
@@ -191,7 +193,7 @@ export class HandlerSubscription {
   }
 
   /** After a hand-over, it resolves when a consumer should join again. */
-  async #consumeOrHandOver(handOver: HandOver): Promise<void> {
+  async #consumeOrHandOver(): Promise<void> {
     const { name: handler } = this.#handler;
     const leaving = new AbortController();
     const member = {
@@ -204,7 +206,7 @@ export class HandlerSubscription {
       this.#logger.warn('cannot reach a store, handing the partitions to other members', { handler, cause });
       leaving.abort();
     };
-    handOver.whenDue(member, leaving.signal).then(leave, () => {});
+    this.#handOver.promise.then((handOver) => handOver.whenDue(member, leaving.signal)).then(leave, () => {});
     try {
       await this.#consume(leaving.signal);
     } catch (error) {
@@ -215,6 +217,7 @@ export class HandlerSubscription {
     if (this.#absence === null) return;
     // A call that ignores its signal must not overlap with those of the next consumer.
     await this.#processing.catch(() => {});
+    const handOver = await this.#handOver.promise;
     await handOver.whenOver(this.#stopping.signal);
     this.#absence = null;
     this.#logger.log('joining the group again', { handler });

@@ -73,12 +73,11 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   /**
    * Lets a consumer hand its partitions to other members of its group, if its handler waits and `checkStores` keeps
    * rejecting. It joins again when the check passes. The check must settle within a few seconds, and should pass for a
-   * store that is only slow. Call this before the application starts, for example in a constructor.
+   * store that is only slow. Call this once, before or after the application has started.
    */
   enableHandOver(checkStores: () => Promise<void>): void {
-    if (this.#subscriptions.length > 0)
-      throw new Error('the consumers have started: call enableHandOver in a constructor');
     this.#checkStores = checkStores;
+    for (const subscription of this.#subscriptions) subscription.enableHandOver(checkStores);
   }
 
   /** Returns the lag of all assigned partitions. Does not contact a broker. */

@@ -324,7 +324,7 @@ describe('a consumer that cannot reach its store', () => {
   const pass = (ms: number) => cluster.waitFor(work(ms));
   const writeToBoth = (count = 1) => write(count, 0).then(() => write(count, 1));
 
-  async function startMember(consumer: KafkaModuleOptions['consumer']) {
+  async function startMember(consumer: KafkaModuleOptions['consumer'], isEnabled = true) {
     const member = { link: 'up' as Link, stored: 0, assignments: 0, calls: 0, maxCalls: 0 };
     const reach = async (timeoutMs: number) => {
       const { link } = member;
@@ -333,7 +333,7 @@ describe('a consumer that cannot reach its store', () => {
     };
     class Jobs {
       constructor(@Inject(KafkaConsumers) consumers: KafkaConsumers) {
-        consumers.enableHandOver(() => reach(5000));
+        if (isEnabled) consumers.enableHandOver(() => reach(5000));
       }
 
       @KafkaBatch({ topic, retry: { retries: Infinity }, onFailure: 'skip' })
@@ -395,6 +395,16 @@ describe('a consumer that cannot reach its store', () => {
     one.link = other.link = 'up';
     await pass(15_000);
     expect([one.stored, other.stored, one.assignments, other.assignments]).toEqual([1, 1, 0, 0]);
+  });
+
+  it('hands its partitions over if that is enabled after the start', async () => {
+    const [sick, healthy] = [await startMember({}, false), await startMember({})];
+    await pass(15_000);
+    sick.consumers.enableHandOver(() => Promise.reject(outage));
+    sick.link = 'refused';
+    await writeToBoth();
+    await pass(25_000);
+    expect([sick.stored, healthy.stored]).toEqual([0, 2]);
   });
 
   it('tries an idle twin once, and takes the records back if only its own link returns', async () => {
