@@ -32,6 +32,8 @@ export class ParkedKeysService implements ParkingRules<typeof reservationEvents>
   #mayHaveParkedKeys = true;
   /** A restore and its replay change the parked keys. */
   #replayId: string | null = null;
+  /** A retry of `onParked` gets the same records, and must not publish them again. */
+  readonly #published = new WeakSet<FailedRecord['record']>();
 
   constructor(
     private readonly deadLetters: DeadLetterRepository,
@@ -52,7 +54,7 @@ export class ParkedKeysService implements ParkingRules<typeof reservationEvents>
 
   async onParked(failures: readonly FailedRecord[]): Promise<void> {
     this.forget();
-    await Promise.all(failures.map((failed) => publishDeadLetter(this.producer, reservationDeadLetters.name, failed)));
+    await Promise.all(failures.map((failed) => this.#publishOnce(failed)));
     for (const failed of failures) {
       if (failed.code !== 'DECODE_FAILED') await this.#rejectOrder(failed);
       this.metrics.deadLetters.inc({ code: failed.code });
@@ -62,6 +64,12 @@ export class ParkedKeysService implements ParkingRules<typeof reservationEvents>
   /** Makes the next batch ask the database for parked keys. */
   forget(): void {
     this.#mayHaveParkedKeys = true;
+  }
+
+  async #publishOnce(failed: FailedRecord): Promise<void> {
+    if (this.#published.has(failed.record)) return;
+    await publishDeadLetter(this.producer, reservationDeadLetters.name, failed);
+    this.#published.add(failed.record);
   }
 
   /** Otherwise the order would stay PENDING until an operator resolves the dead letter. */

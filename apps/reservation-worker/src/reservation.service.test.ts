@@ -101,7 +101,7 @@ describe('reservation events', () => {
     }
   }
 
-  async function startWorker(logger = createLogger({ service: 'test', level: 'silent' })) {
+  async function startWorker(logger = createLogger({ service: 'test', level: 'silent' }), hooks: object = {}) {
     const app = await Test.createTestingModule({
       imports: [
         KafkaModule.forRoot({
@@ -129,6 +129,7 @@ describe('reservation events', () => {
         },
         { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat', CONSUMER_GROUP: GROUP } },
         { provide: LOGGER, useValue: logger },
+        { provide: 'hooks', useValue: hooks },
       ],
     })
       .setLogger(new ConsoleLogger({ logLevels: [] }))
@@ -182,6 +183,29 @@ describe('reservation events', () => {
     await write(1);
     await committed(2);
     expect(repository.rejected).toEqual(rejected);
+  });
+
+  it('T7: become one dead letter with its own cause, although the rejection of the order times out', async () => {
+    const app = await startWorker();
+    vi.spyOn(repository, 'applyReservationEvents')
+      .mockRejectedValueOnce(Object.assign(new Error('bad'), { code: '23514' }))
+      .mockRejectedValueOnce(Object.assign(new Error('slow'), { code: '57014' }));
+    await write(1);
+    await committed(1);
+    expect([deadLetters(), repository.rejected]).toEqual([['0 23514'], [0]]);
+    expect(await app.get(Registry).metrics()).toContain('seatlog_dead_letters_total{code="23514"} 1');
+  });
+
+  it('T7: are not parked for a failure while the application starts', async () => {
+    await write(1);
+    const failed = Promise.withResolvers<void>();
+    repository.beforeApply = vi.fn().mockImplementationOnce(() => {
+      failed.resolve();
+      throw new TypeError('a dependency is not open');
+    });
+    await startWorker(undefined, { onApplicationBootstrap: () => failed.promise });
+    await committed(1);
+    expect([repository.applied, repository.parked]).toEqual([[[0]], []]);
   });
 
   it('F68: are checked for parked keys anywhere in a batch, and a record without a key parks none', async () => {

@@ -109,6 +109,11 @@ export interface KafkaContext {
 export interface KafkaCallContext extends KafkaContext, KafkaAssignmentContext {
   /** 1 for the first call with these records, 2 for the first retry, and so on. A smaller part starts at 1 again. */
   readonly attempt: number;
+  /**
+   * Returns true if the call overlaps the start or the shutdown, when a failure only leaves the records to a later poll. A
+   * handler that gives up on records by itself should throw instead then. Optional, so that a test need not provide it.
+   */
+  readonly postponesFailure?: () => boolean;
 }
 
 export interface KafkaTransactionContext extends KafkaContext {

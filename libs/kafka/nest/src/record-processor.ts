@@ -150,16 +150,17 @@ export class RecordProcessor {
       this.#turnAt = realClock.monotonic() + TURN_MS;
     }
     const wasRunning = this.#isRunning();
+    const postponesFailure = (): boolean => !wasRunning || !this.#isRunning();
     let attempts = 0;
     try {
-      const attempt = (): Promise<void> => this.#call(progress.open(records), (attempts += 1), poll);
+      const attempt = (): Promise<void> => this.#call(progress.open(records), (attempts += 1), poll, postponesFailure);
       await this.#retry(signal, options.retry, attempt, {
         isInterrupted: () => progress.open(records).length === 0,
         record: records[0],
       });
     } catch (error) {
       if (signal.aborted) throw error;
-      if (!wasRunning || !this.#isRunning()) return this.#postpone(error, attempts, poll);
+      if (postponesFailure()) return this.#postpone(error, attempts, poll);
       if (options.onFailure === 'crash') throw new HandlerCrashError(errorMessage(error), { cause: error });
       if (records.length === 1) {
         if (progress.isReplaced(records[0] as AnyRecord)) return;
@@ -171,13 +172,18 @@ export class RecordProcessor {
     }
   }
 
-  async #call(records: readonly AnyRecord[], attempt: number, poll: Poll): Promise<void> {
+  async #call(
+    records: readonly AnyRecord[],
+    attempt: number,
+    poll: Poll,
+    postponesFailure: () => boolean,
+  ): Promise<void> {
     const { progress, signal, transactions, sizer } = poll;
     const { type, call, options } = this.#handler;
     const [first] = records;
     if (first === undefined) return;
     const input = type === 'batch' ? records : first;
-    const context = { signal, attempt, seek: progress.seek };
+    const context = { signal, attempt, postponesFailure, seek: progress.seek };
     const begin = this.#time.now();
     try {
       if (transactions === null) await call(input, context);

@@ -30,7 +30,11 @@ export interface ParkingRules<T extends AnyTopic> {
 export interface CallContext {
   readonly signal?: AbortSignal;
   readonly attempt?: number;
+  readonly postponesFailure?: () => boolean;
 }
+
+/** Why a record was parked. A retry after a failure of `onParked` keeps this cause, and does not apply the record again. */
+const causes = new WeakMap<object, unknown>();
 
 /** Counts as transient, because a consumer must not pass a record that is neither applied nor parked. */
 class ParkingError extends Error {
@@ -49,7 +53,7 @@ export function isTransient(error: unknown): boolean {
  */
 export async function applyOrPark<T extends AnyTopic>(
   records: readonly ConsumedRecord<T>[],
-  { signal, attempt = 1 }: CallContext,
+  { signal, attempt = 1, postponesFailure }: CallContext,
   { apply, parking }: BatchHandler<T>,
   transaction: Transaction,
 ): Promise<readonly FailedRecord[]> {
@@ -61,12 +65,15 @@ export async function applyOrPark<T extends AnyTopic>(
       return work(repositories);
     });
   try {
+    if (attempt > 1) for (const record of records) if (causes.has(record)) throw causes.get(record);
     await parking?.validate?.(decoded, undecodable);
     await apply(decoded, parkAnd);
   } catch (error) {
-    if (records.length > 1 || signal?.aborted === true || isTransient(error)) throw error;
+    if (records.length > 1 || signal?.aborted === true || postponesFailure?.() === true || isTransient(error))
+      throw error;
     parked = records.map((record) => toFailure(record, error, attempt));
     await parkAnd(async () => {}).catch(throwAsTransient);
+    for (const record of records) causes.set(record, error);
   }
   const [first] = parked;
   if (first === undefined) return parked;
