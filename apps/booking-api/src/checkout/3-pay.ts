@@ -50,6 +50,7 @@ export class PayStep {
     const call = paymentRequestOf({ ...request, command }, { ...order, attemptId: order.attempt.token });
     const earlier = type === 'acquired' ? null : { reference: challenge?.reference, hadOtherCard };
     const result = await this.provider.authorize(call, earlier);
+    if (result.type === 'unavailable' && request.isCardSentEarly) return { ...result, isCardUnused: false };
     if (result.type === 'declined' && hadOtherCard) return { type: 'second-card-declined' };
     return result.type === 'ended' ? { type: 'declined', reason: result.reason } : result;
   }

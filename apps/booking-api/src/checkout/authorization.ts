@@ -24,7 +24,8 @@ export type Authorization =
   | { readonly type: 'ended'; readonly reason: string }
   /** The provider is at its limit, or has failed. It has authorized nothing. */
   | { readonly type: 'rate-limited'; readonly retryAfterMs: number }
-  | { readonly type: 'unavailable' }
+  /** `isCardUnused` if it is certain that the provider has not taken the card token. */
+  | { readonly type: 'unavailable'; readonly isCardUnused?: boolean }
   /** The bank is still working, or the outcome is unknown. */
   | { readonly type: 'processing' };
 
@@ -75,7 +76,9 @@ export async function authorizeUntilDecided(
       if (error instanceof RateLimitedError && isFirstCall) {
         return { type: 'rate-limited', retryAfterMs: error.retryAfterMs };
       }
-      if (error instanceof ProviderUnavailableError && (error.isFinal || isFirstCall)) return { type: 'unavailable' };
+      if (error instanceof ProviderUnavailableError && (error.isFinal || isFirstCall)) {
+        return { type: 'unavailable', isCardUnused: !error.isFinal };
+      }
     }
     const pauseMs = backoffMs(tries, FIRST_PAUSE_MS, MAX_PAUSE_MS) * (1 + Math.random() / 4);
     await systemSleep(pauseMs, signal).catch(() => {});

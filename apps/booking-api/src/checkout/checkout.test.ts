@@ -1,5 +1,6 @@
 import { requestFingerprint, reservationIdOf, verifyStatusToken } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { ProviderUnavailableError } from '@seatlog/payments';
 import { SeatLock } from '@seatlog/seat-lock';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
@@ -134,6 +135,15 @@ describe('POST /events/:id/reservations', () => {
     expect(response.headers['x-seatlog-failover']).toBe('no');
     expect(response.headers['retry-after']).toBeDefined();
     expect((await stateOf(1))?.state).toBe('FREE');
+  });
+
+  it('lets a proxy repeat an order that has not reached the provider', async () => {
+    vi.spyOn(fixture.payments, 'authorize').mockRejectedValueOnce(
+      new ProviderUnavailableError('refused', { isFinal: false }),
+    );
+    const { body, headers } = await reserve(fixture.app);
+    expect([body['code'], headers['x-seatlog-failover']]).toEqual(['PAYMENT_UNAVAILABLE', undefined]);
+    expect((await reserve(fixture.app)).status).toBe(202);
   });
 
   it('T2, F63: not written: responds 503, releases the seats and the key, and voids the payment', async () => {

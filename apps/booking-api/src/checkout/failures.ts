@@ -176,7 +176,9 @@ function canPayAgain(order: LockedOrder): boolean {
 type Refusal = Exclude<Authorization, { readonly type: 'approved' | 'action-required' | 'processing' }>;
 
 export function paymentProblem(failure: Refusal): BookingProblem {
-  if (failure.type === 'unavailable') return new BookingProblem('PAYMENT_UNAVAILABLE');
+  if (failure.type === 'unavailable') {
+    return new BookingProblem('PAYMENT_UNAVAILABLE', undefined, { isRepeatable: failure.isCardUnused });
+  }
   if (failure.type !== 'rate-limited') {
     return new BookingProblem('PAYMENT_DECLINED', undefined, { members: { reason: failure.reason } });
   }

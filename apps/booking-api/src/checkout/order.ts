@@ -46,6 +46,8 @@ export interface CheckedRequest {
   readonly mayStart: boolean;
   /** Why no new order is accepted. A retry still gets the outcome of its order. */
   readonly refusal: BookingProblem | null;
+  /** Set if the card token has gone to the provider before the seats were locked. */
+  isCardSentEarly?: true;
 }
 
 export interface LockedOrder extends PlacedOrder {

@@ -11,7 +11,7 @@ import { ProviderCalls } from './provider-calls.ts';
 const APPROVED = { type: 'approved', reference: 'pi', cardFingerprint: 'card' };
 const DECLINED = { type: 'declined', reason: 'funds' };
 const PROCESSING = { type: 'processing' };
-const UNAVAILABLE = { type: 'unavailable' };
+const UNAVAILABLE = { type: 'unavailable', isCardUnused: true };
 const [SAME_CARD, OTHER_CARD] = [{ hadOtherCard: false }, { hadOtherCard: true }];
 const KNOWN = { hadOtherCard: true, reference: 'pi' };
 const [LOST, LIMITED] = [new Error('lost'), new RateLimitedError(700)];
@@ -47,7 +47,7 @@ it.each<[string, EarlierRequests | null, unknown[], string, object]>([
   ['an outage', null, [down(false)], 'authorize', UNAVAILABLE],
   ['a rate limit after a lost response', null, [LOST, LIMITED, APPROVED], 'authorize, authorize, authorize', APPROVED],
   ['an outage after a lost response', null, [LOST, down(false), DECLINED], 'authorize, authorize, authorize', DECLINED],
-  ['a stored error', null, [LOST, down(true)], 'authorize, authorize', UNAVAILABLE],
+  ['a stored error', null, [LOST, down(true)], 'authorize, authorize', { ...UNAVAILABLE, isCardUnused: false }],
   ['a slow bank', null, [new StillProcessingError('', 'pi'), found('authorized')], 'authorize, read pi', APPROVED],
   ['a retry', SAME_CARD, [APPROVED, found('captured')], 'authorize, read pi', APPROVED],
   ['a declined retry', SAME_CARD, [LIMITED, DECLINED], 'authorize, authorize', DECLINED],

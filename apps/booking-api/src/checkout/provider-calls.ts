@@ -61,7 +61,7 @@ export class ProviderCalls implements OnApplicationShutdown {
     let running = this.#running.get(attemptId);
     if (running === undefined) {
       if (this.#running.size >= MAX_RUNNING) return earlier === null ? BUSY : { type: 'processing' };
-      if (this.#failing.size >= MAX_FAILING && earlier === null) return { type: 'unavailable' };
+      if (this.#failing.size >= MAX_FAILING && earlier === null) return { type: 'unavailable', isCardUnused: true };
       running = this.#start(request, earlier);
     }
     const result = await this.#wait(running.result);

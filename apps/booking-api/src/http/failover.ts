@@ -14,6 +14,6 @@ const REPEATABLE_REFUSALS = new Set<ProblemCode>([
   'WAITING_ROOM_UNAVAILABLE',
 ]);
 
-export function failoverHeaders({ status, code }: BookingProblem): Readonly<Record<string, string>> {
-  return status === 503 && !REPEATABLE_REFUSALS.has(code) ? { 'x-seatlog-failover': 'no' } : {};
+export function failoverHeaders({ status, code, isRepeatable }: BookingProblem): Readonly<Record<string, string>> {
+  return status === 503 && !isRepeatable && !REPEATABLE_REFUSALS.has(code) ? { 'x-seatlog-failover': 'no' } : {};
 }

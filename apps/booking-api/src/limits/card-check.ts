@@ -33,6 +33,7 @@ export class CardCheck {
     // The attempt gets the same token, so step 3 finds this payment. A card token can be used only once.
     const token = randomUUID();
     const payment = paymentRequestOf(request, { attemptId: token, orderId, seats });
+    request.isCardSentEarly = true;
     const authorization = await this.provider.authorize(payment);
     const mayLock = authorization.type === 'approved' || authorization.type === 'processing';
     if (!mayLock && authorization.type !== 'action-required') throw paymentProblem(authorization);

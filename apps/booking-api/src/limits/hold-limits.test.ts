@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { ProviderUnavailableError } from '@seatlog/payments';
+import { expect, it, vi } from 'vitest';
 import { apiFixture, EVENT, reserve, seat, seats as hall, sessionHeader, until } from '../testing/api-fixture.ts';
 
 const SLOW_CARD = 'tok_slow_60000';
@@ -44,6 +45,13 @@ it('T32: buyers at the address of a hoarder can still buy, and the hoarder locks
   expect((await reserve(app, { ...order, userId: 'ann' })).status).toBe(202);
   const charged = payments.authorized.slice(2).filter(({ attemptId }) => !payments.voided.includes(attemptId));
   expect(new Set(charged.map(({ attemptId }) => attemptId)).size).toBe(1);
+
+  // The check of the card spends its token, so a proxy must not repeat the order if the provider fails after that.
+  vi.spyOn(payments, 'authorize')
+    .mockResolvedValueOnce({ type: 'approved', reference: 'pi', cardFingerprint: null })
+    .mockRejectedValueOnce(new ProviderUnavailableError('refused', { isFinal: false }));
+  const { body, headers } = await reserve(app, { address, seats: [seat(4)], userId: 'bob' });
+  expect([body['code'], headers['x-seatlog-failover']]).toEqual(['PAYMENT_UNAVAILABLE', 'no']);
 });
 
 it('T31: limits the seats that a session or a card can buy, but not those of an address', async () => {

@@ -248,6 +248,8 @@ export class BookingProblem extends Error {
   readonly code: ProblemCode;
   readonly members: Readonly<Record<string, unknown>>;
   readonly retryAfterSeconds: number | undefined;
+  /** Another instance can take the same request, even if that is not true of every problem with this code. */
+  readonly isRepeatable: boolean;
 
   constructor(
     code: ProblemCode,
@@ -255,12 +257,14 @@ export class BookingProblem extends Error {
     options: {
       readonly members?: Readonly<Record<string, unknown>>;
       readonly retryAfterSeconds?: number;
+      readonly isRepeatable?: boolean | undefined;
       readonly cause?: unknown;
     } = {},
   ) {
     const definition: ProblemDefinition = problems[code];
     super(detail ?? definition.title, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
+    this.isRepeatable = options.isRepeatable ?? false;
     this.members = options.members ?? {};
     this.retryAfterSeconds = options.retryAfterSeconds ?? definition.retryAfterSeconds;
   }
