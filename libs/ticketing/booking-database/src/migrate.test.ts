@@ -97,7 +97,7 @@ describe("a fork's migrations", () => {
     await using services = await testServices();
     const start = async (files: Record<string, string>) => migrate(services.databaseUrl, { migrations: read(files) });
     const add = (column: string) => `\uFEFFBEGIN;\nALTER TABLE one ADD ${column} integer DEFAULT 2;\nCOMMIT;\n`;
-    const release = { '0001-one.sql': 'CREATE TABLE one AS SELECT 1 AS id' };
+    const release = { '0001-one.sql': 'CREATE TABLE one AS SELECT 1 AS id; CREATE TABLE packed_halls ()' };
     const next = { ...release, '0002-next.sql': add('next') };
     await start({ ...release, '0002-wish.sql': add('wish') });
     await expect(start({ ...next, '0002-wish.sql': add('wish') })).rejects.toThrow(/same number. Move yours to .*own/);

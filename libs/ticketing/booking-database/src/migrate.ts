@@ -166,8 +166,14 @@ async function applyOne(
   }
 }
 
-/** Records that a migration has run. */
+/**
+ * Records that a migration has run. After a fork's migration, the halls are also packed again, because it may have changed
+ * them without raising the revisions of their events.
+ */
 export function sqlToFinish({ version, name, checksum }: AppliedMigration): string {
   const values = [version, pg.escapeLiteral(name), pg.escapeLiteral(checksum)];
-  return `INSERT INTO schema_migrations (version, name, checksum) VALUES (${values.join(', ')});`;
+  return `
+    ${isOwnMigration({ version }) ? 'DELETE FROM packed_halls;' : ''}
+    INSERT INTO schema_migrations (version, name, checksum) VALUES (${values.join(', ')});
+  `;
 }

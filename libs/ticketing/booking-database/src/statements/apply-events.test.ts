@@ -388,7 +388,8 @@ describe('applying an event file', () => {
 
   it("E24: packs a hall again after a fork's migration, which need not raise the revision", async () => {
     await apply();
-    const own = { version: 19_999, name: 'discount', sql: 'UPDATE seats SET price = 1', checksum: 'discount' };
+    const withoutTriggers = 'ALTER TABLE seats ALTER price TYPE integer USING 1';
+    const own = { version: 19_999, name: 'discount', sql: withoutTriggers, checksum: 'discount' };
     await migrate(fixture.url, { migrations: [...readMigrations(), own] });
     await sql`DELETE FROM schema_migrations WHERE version = ${own.version}`.execute(fixture.database);
     const [packed] = await readPackedHalls(fixture.database, await readEvents(fixture.database));
