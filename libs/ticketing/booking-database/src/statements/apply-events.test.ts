@@ -375,6 +375,22 @@ describe('applying an event file', () => {
     expect(await readHall(fixture.database, 'jazz')).toEqual(fileOf().hall);
   });
 
+  it.each([
+    ['events', 'seatlog_revise_event'],
+    ['seats', 'seatlog_revise_events_of_seats'],
+  ])("E1: compares all the shop's columns of %s, and none of a fork", async (table, trigger) => {
+    await apply();
+    const { rows: ignored } = await sql`
+      SELECT attname FROM pg_attribute, pg_proc
+      WHERE attrelid = ${table}::regclass AND attnum > 0 AND NOT attisdropped AND proname = ${trigger}
+        AND attname::text <> ALL(regexp_split_to_array(prosrc, '[^a-z_]'))`.execute(fixture.database);
+    expect(ignored).toEqual([]);
+    const changes = `ALTER TABLE ${table} ADD own json; UPDATE ${table} SET own = '1'; ALTER TABLE ${table} DROP own;
+      UPDATE ${table} SET currency = currency`;
+    await sql.raw(changes).execute(fixture.database);
+    expect(await revision()).toBe(1);
+  });
+
   it('T19: a replay gives an event the revision that it had', async () => {
     const { database } = fixture;
     await apply();
