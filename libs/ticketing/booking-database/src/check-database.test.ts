@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkDatabase, DatabaseRefusedError } from './check-database.ts';
 import { openDatabase } from './database.ts';
 import { migrate } from './migrate.ts';
+import { openMigrationSession } from './migration-session.ts';
 
 const services = fixtureOfSuite(testServices);
 
@@ -96,7 +97,8 @@ describe('PgBouncer', { tags: 'pgbouncer' }, () => {
     [{ password: 'wrong' }, 'authentication failed'],
     [{ password: '' }, 'password'],
     [{ search: '?statement_timeout=5000' }, 'unsupported startup parameter'],
-  ])('with %o is refused before a migration begins', async (parts, text) => {
+  ])('with %o is refused before a migration or a restore begins', async (parts, text) => {
+    await expect(openMigrationSession(changed(url, parts), 'restore', {})).rejects.toMatchObject(refusal(text));
     await expect(migrate(changed(url, parts))).rejects.toMatchObject(refusal(text));
   });
 });

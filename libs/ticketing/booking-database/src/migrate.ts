@@ -1,6 +1,5 @@
 import { errorMessage } from '@seatlog/runtime';
 import pg from 'pg';
-import { checkDatabase } from './check-database.ts';
 import { buildIndexesConcurrently } from './concurrent-indexes.ts';
 import {
   fileOf,
@@ -40,8 +39,6 @@ export interface MigrateOptions extends SessionOptions {
  */
 export async function migrate(databaseUrl: string, options: MigrateOptions = {}): Promise<number[]> {
   const { migrations = readMigrations(), allowOtherTables = false } = options;
-  // Behind a pooler in transaction mode, the lock below would stay on a connection that others use.
-  await checkDatabase(databaseUrl);
   await using session = await openMigrationSession(databaseUrl, 'migrate', options);
   if (!allowOtherTables) await rejectOtherTables(session.client);
   const versions = await applyPending(session, migrations);

@@ -2,6 +2,7 @@
 import { addAbortListener } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
+import { checkDatabase } from './check-database.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 export const MIGRATION_LOCK = 7_283_565;
@@ -55,6 +56,8 @@ export async function openMigrationSession(
   { onWait, signal }: SessionOptions,
 ): Promise<MigrationSession> {
   signal?.throwIfAborted();
+  // Behind a pooler in transaction mode, the lock below would stay on a connection that others use.
+  await checkDatabase(databaseUrl);
   await using opening = new AsyncDisposableStack();
   const client = newClient({ connectionString: databaseUrl, application_name: `seatlog-${purpose}` });
   opening.defer(() => client.end());

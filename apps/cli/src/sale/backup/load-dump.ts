@@ -108,7 +108,7 @@ async function load(
   });
   const failures: unknown[] = [];
   async function* script(): AsyncGenerator<string | Buffer> {
-    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; ${END_WITH_CLIENT} BEGIN; ${sqlBeforeRestore(transfer)}\n`;
+    yield `SET client_encoding = 'UTF8'; SET client_min_messages = warning; BEGIN; ${END_WITH_CLIENT} ${sqlBeforeRestore(transfer)}\n`;
     for await (const text of fitScript(reader.stdout.setEncoding('latin1'), dump, schema))
       yield Buffer.from(text, 'latin1');
     try {

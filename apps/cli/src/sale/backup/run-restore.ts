@@ -2,7 +2,12 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { isOwnMigration, type MigrationSession, openMigrationSession } from '@seatlog/booking-database';
+import {
+  DatabaseRefusedError,
+  isOwnMigration,
+  type MigrationSession,
+  openMigrationSession,
+} from '@seatlog/booking-database';
 import { errorMessage, terminalLines } from '@seatlog/runtime';
 import type { Context } from '../../context.ts';
 import { OperationError, UsageError } from '../../failures.ts';
@@ -85,7 +90,13 @@ export async function restoreShop(
 
 function lockSchema({ context, shop }: Restore): Promise<MigrationSession> {
   const onWait = (message: string): void => context.note(message);
-  return openMigrationSession(shop.databaseUrl, 'restore', { onWait, signal: context.terminal.signal });
+  return openMigrationSession(shop.databaseUrl, 'restore', { onWait, signal: context.terminal.signal }).catch(
+    (error: unknown) => {
+      throw error instanceof DatabaseRefusedError
+        ? new OperationError(error.message, 'nothing has changed; correct DATABASE_URL')
+        : error;
+    },
+  );
 }
 
 async function runTrial(restore: Restore): Promise<Trial> {
