@@ -13,6 +13,12 @@ import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-p
 export const OTHER_FILE = 'name a file of `seatlog backup`, or of pg_dump --format=custom';
 /** The major version of PostgreSQL whose programs read every format so far. */
 const LATEST_CLIENTS = 18;
+/** A dump of tables alone has these triggers without their functions. A restore then runs their migration again. */
+const REVISION_TRIGGERS = {
+  version: 26,
+  function: { type: 'FUNCTION', name: 'seatlog_revise_event' },
+  entry: /\d TRIGGER .+ (events revise|seats revise_after_(insert|update|delete|truncate)) /,
+};
 
 export interface DumpFile {
   readonly file: string;
@@ -52,8 +58,10 @@ export async function readDump(programs: PostgresPrograms, file: string, preferr
   if (applied.length === 0) throw new OperationError(`the dump does not say which release has written it`, OTHER_FILE);
   const createdAt = /Archive created at (.*)/.exec(contents)?.[1] ?? 'an unknown time';
   const owner = new RegExp(` TABLE ${RegExp.escape(schema)} reservations (.*)`).exec(contents)?.[1] ?? '';
-  const migrations = planFor(applied);
   const isInDump = (object: ShopObject): boolean => entryPattern(schema, [object]).test(contents);
+  const lacksTriggers =
+    !isInDump(REVISION_TRIGGERS.function) && applied.some(({ name }) => name === 'revision-triggers');
+  const migrations = lacksTriggers ? repeating(REVISION_TRIGGERS.version, planFor(applied)) : planFor(applied);
   const { found = [], absent = [] } = Object.groupBy(objectsAfter(migrations.applied), (each) =>
     isInDump(each) ? 'found' : 'absent',
   );
@@ -68,7 +76,9 @@ export async function readDump(programs: PostgresPrograms, file: string, preferr
     );
   const tablesWithoutRows = tablesAmong(found).filter((table) => !contents.includes(` TABLE DATA ${schema} ${table} `));
   const objects = shopObjects().filter((object) => !lacks.includes(describeObject(object)));
-  const entries = selectEntries(contents, schema, objects);
+  const entries = selectEntries(contents, schema, objects).filter(
+    (entry) => !(lacksTriggers && REVISION_TRIGGERS.entry.test(entry)),
+  );
   return { file, createdAt, schema, owner, entries, migrations, objects, lacks, tablesWithoutRows };
 }
 
@@ -92,6 +102,14 @@ function planFor(applied: Parameters<typeof planMigrations>[0]): MigrationPlan {
       'use the release that has written that database, or a later one',
     );
   }
+}
+
+function repeating(version: number, { applied, pending, renumbering }: MigrationPlan): MigrationPlan {
+  return {
+    applied: applied.filter((each) => each.version !== version),
+    pending: [...applied.filter((each) => each.version === version), ...pending],
+    renumbering: `${renumbering} DELETE FROM schema_migrations WHERE version = ${version};`,
+  };
 }
 
 export function explainUnreadable(error: unknown): never {

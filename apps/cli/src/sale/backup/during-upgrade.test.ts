@@ -46,7 +46,7 @@ async function oldShop() {
     const sessions = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND ${condition}`;
     return expect.poll(async () => (await query(url, sessions)).rowCount, { timeout: 60_000 }).toBeGreaterThan(0);
   };
-  return { url, backup, restore, untilSession };
+  return { url, file, backup, restore, untilSession };
 }
 
 /** Another program reads the contacts in a transaction, until the returned function is called. */
@@ -117,4 +117,23 @@ it('backs up the rows of a table that a migration rewrites meanwhile', async () 
   await upgrade;
   expect([await backingUp, await restore()]).toMatchObject([{ code: 0 }, { code: 0 }]);
   expect((await query(url, 'SELECT name FROM contacts')).rows).toEqual([{ name: 'Ann' }]);
+});
+
+it('keeps the triggers with pg_restore alone, and with a dump of only the tables', async () => {
+  const { url, file, backup, restore } = await oldShop();
+  const empty = () => query(url, 'DROP SCHEMA public CASCADE; CREATE SCHEMA public');
+  await empty();
+  await migrate(url);
+  const definitions = definitionsOf(url);
+  await backup();
+  await empty();
+  execFileSync('pg_restore', ['--single-transaction', '--schema=public', `--dbname=${url}`, file]);
+  expect(definitionsOf(url)).toBe(definitions);
+
+  execFileSync('pg_dump', ['--format=custom', '--table=public.*', `--file=${file}`, url]);
+  await empty();
+  for (const target of ['an empty database', 'a shop']) {
+    expect(await restore(), target).toMatchObject({ code: 0, stderr: expect.not.stringContaining('warning') });
+    expect([await migrate(url), definitionsOf(url)], target).toEqual([[], definitions]);
+  }
 });
