@@ -98,6 +98,25 @@ describe.for<[string, string[], string[]]>([
     ['ab'],
   ],
   [
+    'computed settings that outlast a local one',
+    [
+      `DO $$ BEGIN PERFORM set_config('shop.a', 'a', false); END $$;
+      SELECT set_config('shop.b', count(*)::text, false) FROM notes; ${add(1)} COMMIT;
+      SET LOCAL shop.b = 'x'; SET LOCAL shop.b = 'y'; SET LOCAL shop.c = 'x'; SET shop.c = 'c'; COMMIT;
+      ${add("current_setting('shop.a') || current_setting('shop.b') || current_setting('shop.c')")}`,
+    ],
+    ['1', 'a0c'],
+  ],
+  [
+    'other forms of local settings until its COMMIT',
+    [
+      `SET timezone = 'Asia/Tokyo'; SET LOCAL TIME ZONE 'UTC'; SELECT set_config('search_path', '', true);
+      SET LOCAL session_replication_role = replica; SET LOCAL ROLE pg_monitor; COMMIT;
+      ${add("current_setting('timezone')")}`,
+    ],
+    ['Asia/Tokyo'],
+  ],
+  [
     'a table that its commit drops',
     [1, 2].map((n) => `CREATE TEMP TABLE IF NOT EXISTS t ON COMMIT DROP AS SELECT ${n}; INSERT INTO notes TABLE t`),
     ['1', '2'],

@@ -3,6 +3,7 @@
  * each file. A restore has one for everything, so no file may end it, or leave settings behind.
  */
 import pg from 'pg';
+import { withEndOfLocalSettings } from './local-settings.ts';
 import { type Part, splitStatements } from './split-statements.ts';
 
 /** A statement to run. */
@@ -13,8 +14,6 @@ interface Statement {
 }
 
 const REAL_COMMIT = 'COMMIT AND CHAIN';
-/** A statement whose setting outlasts its transaction. */
-const LASTING_SETTING = /^(RESET|SET) (?!LOCAL\b|CONSTRAINTS\b)|^SELECT [\w.]*SET_CONFIG\b.*\bFALSE ?\)$/;
 
 /** Notes what the session has set before a file runs. pg_settings lists neither the role nor the notes of a restore. */
 export const NOTE_SETTINGS = `
@@ -78,12 +77,10 @@ function toScript(statements: readonly string[]): string {
 function translate(text: string): Statement[] {
   const parts = splitStatements(text).filter(({ code }) => !/^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(code));
   const statements: Statement[][] = [];
-  const lasting: Part[] = [];
   let transaction: Part[] = [];
   for (const [index, part] of parts.entries()) {
     if (/^(COMMIT|END)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
-      lasting.push(...transaction.filter(({ code }) => LASTING_SETTING.test(code)));
-      statements.push(index < parts.length - 1 ? withEffectsOfCommit(transaction, lasting) : toStatements(transaction));
+      statements.push(index < parts.length - 1 ? withEffectsOfCommit(transaction) : toStatements(transaction));
       transaction = [];
     } else if (/^(ROLLBACK|ABORT)( WORK| TRANSACTION)?( AND( NO)? CHAIN)?$/.test(part.code)) {
       statements.push(inSavepoint([...toStatements(transaction), { type: 'savepoint', sql: 'ROLLBACK TO seatlog' }]));
@@ -99,12 +96,9 @@ function translate(text: string): Statement[] {
 }
 
 /** Lets the rest of the file run as it would after a commit of these statements. */
-function withEffectsOfCommit(transaction: readonly Part[], lasting: readonly Part[]): Statement[] {
+function withEffectsOfCommit(transaction: readonly Part[]): Statement[] {
   const has = (pattern: RegExp): boolean => transaction.some(({ code }) => pattern.test(code));
-  const plain = (sql: string): Statement => ({ type: 'plain', sql });
-  const statements = toStatements(transaction);
-  statements.push(plain(CHECK_DEFERRED));
-  if (has(/^SET LOCAL\b/)) statements.push(plain(RESET_SETTINGS), ...toStatements(lasting));
+  const statements = toStatements(withEndOfLocalSettings([...transaction, { sql: CHECK_DEFERRED, code: 'DO' }]));
   // A new value of an enum is usable only after a commit. If a restore fails without it, it migrates a copy instead.
   if (has(/^ALTER TYPE .* ADD VALUE\b/)) statements.push({ type: 'start-only', sql: REAL_COMMIT });
   return statements;
