@@ -127,6 +127,18 @@ describe('Redis outage', () => {
     await until(() => responses(lock));
   });
 
+  it('takes each new connection for a restart while an ACL denies INFO', async () => {
+    await using own = new AsyncDisposableStack();
+    const admin = own.adopt(new Redis(server.url), (each) => each.disconnect());
+    const lock = await connect();
+    await admin.acl('SETUSER', 'default', '-info');
+    own.defer(async () => void (await admin.acl('SETUSER', 'default', '+info')));
+    await lock.servers.hasChanged();
+    await admin.client('KILL', 'ID', String(await connectionOf(admin)));
+    await until(() => responses(lock));
+    expect([await lock.servers.hasChanged(), await lock.servers.hasChanged()]).toEqual([true, false]);
+  });
+
   it('notices a start from a snapshot and a promotion, but takes no new connection for a loss', async () => {
     await using own = new AsyncDisposableStack();
     const { url, process } = own.adopt(await startRedis({ dataDirectory: folderOfTest(), durable: false }), (each) =>

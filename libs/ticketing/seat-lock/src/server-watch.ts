@@ -1,5 +1,6 @@
 import type { Redis } from 'ioredis';
 import { primariesOf, type RedisClient } from './redis-connection.ts';
+import { replyCodeOf } from './seat-lock-error.ts';
 
 /**
  * Notices that Redis may have lost its latest writes, which happens when a server restarts or a replica takes over. It asks
@@ -30,5 +31,10 @@ export class ServerWatch {
 
 /** Each start and each promotion changes the replication id. If a server hides it, each connection counts as a new server. */
 async function identityOf(node: Redis): Promise<string> {
-  return /^master_replid:(\w+)/m.exec(await node.info('replication'))?.[1] ?? String(node.stream.localPort);
+  const info = await node.info('replication').catch((error: Error) => {
+    // An ACL denies the command, or the server has renamed it.
+    if (['NOPERM', 'ERR'].includes(replyCodeOf(error.message))) return '';
+    throw error;
+  });
+  return /^master_replid:(\w+)/m.exec(info)?.[1] ?? String(node.stream.localPort);
 }
