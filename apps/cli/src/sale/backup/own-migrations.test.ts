@@ -2,10 +2,11 @@
 // @module-tag pg-dump
 /** A fork takes a backup, adds migrations, and restores that backup. Its user is no superuser, and cannot create databases. */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import * as bookingDatabase from '@seatlog/booking-database';
+import { join, resolve } from 'node:path';
+import { migrate } from '@seatlog/booking-database';
 import { query } from '@seatlog/local-stack';
 import { testServices } from '@seatlog/test-services';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -17,6 +18,24 @@ const NEED_COMMITS = [
   "ALTER TYPE size ADD VALUE 'large'; COMMIT; ALTER TABLE public.contacts ADD cup size DEFAULT 'large'",
 ];
 
+/** This process reads a copy of the migrations with these files, because other tests use the checkout's at the same time. */
+function addOwnMigrations(files: readonly string[], copy: string): void {
+  const original = resolve('libs/ticketing/booking-database/src/migrations');
+  fs.cpSync(original, copy, { recursive: true });
+  for (const [index, text] of files.entries()) fs.writeFileSync(join(copy, `own/${9000 + index}-cups.sql`), text);
+  const spies = (['readdirSync', 'statSync', 'readFileSync'] as const).map((name) => {
+    const read = fs[name] as (path: unknown, options: unknown) => never;
+    const readCopy = (path: unknown, options: unknown) =>
+      read(typeof path === 'string' ? path.replace(original, copy) : path, options);
+    return vi.spyOn(fs, name).mockImplementation(readCopy);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
+
 /** The backup has the contact Ann, and the shop has Bob. */
 async function forkWith(files: readonly string[]) {
   const services = await testServices();
@@ -27,16 +46,13 @@ async function forkWith(files: readonly string[]) {
   const database = url.pathname.slice(1);
   const sql = async (text: string) => (await query(services.databaseUrl, text)).rows;
   await sql(`CREATE ROLE ${user} LOGIN PASSWORD '${user}'; ALTER DATABASE ${database} OWNER TO ${user}`);
-  await bookingDatabase.migrate(url.href);
+  await migrate(url.href);
   await sql("INSERT INTO contacts (order_id, name, search_text) VALUES (gen_random_uuid(), 'Ann', '')");
   const env = { DATABASE_URL: url.href };
   await runSeatlog(['backup', join(folder, 'older.dump')], { env });
   await query(url.href, "UPDATE contacts SET name = 'Bob'; CREATE SCHEMA crm; CREATE TABLE crm.notes ()");
-  const own = files.map((text, index) => ({ version: 19_000 + index, name: 'cups', sql: text, checksum: `c${index}` }));
-  const migrations = [...bookingDatabase.readMigrations(), ...own];
-  const spy = vi.spyOn(bookingDatabase, 'readMigrations').mockReturnValue(migrations);
-  onTestFinished(() => spy.mockRestore());
-  await bookingDatabase.migrate(url.href, { migrations });
+  addOwnMigrations(files, join(folder, 'migrations'));
+  await migrate(url.href);
   return {
     ...{ sql, user, database },
     restore: (flag = '--yes') =>
