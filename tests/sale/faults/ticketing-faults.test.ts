@@ -262,43 +262,6 @@ describe('F71: SIGTERM under load', { tags: 'long' }, () => {
   });
 });
 
-describe('negative controls', () => {
-  const findViolatedRules = async (shop: Shop) => {
-    const { violations } = await stack.auditWhenIdle(shop.journal);
-    return [...new Set(violations.map(({ rule }) => rule))].toSorted();
-  };
-
-  it('without acknowledgements, accepted orders are lost with the broker, and the audit reports them', {
-    ...TEST_OPTIONS,
-    tags: 'long',
-  }, async () => {
-    const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
-      PRODUCER_ACKS: '0',
-      TOKEN_SECRET: 'another secret of 32 characters or more',
-    });
-    const shop = await Shop.open(stack, apiWithoutAcks.url);
-    expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
-    pause('broker-1');
-    await shop.buy('bob', [2, 3]);
-    await killAndRestart('broker');
-    expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
-    await apiWithoutAcks.stop();
-  });
-
-  it('the audit reports a deleted row and a seat that was sold twice', { ...TEST_OPTIONS, tags: 'long' }, async () => {
-    const shop = await Shop.open(stack);
-    for (const order of [await shop.buy('ann', [1]), await shop.buy('bob', [2])]) {
-      expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');
-    }
-    await expectNoViolations(shop);
-    await stack.rows('DROP INDEX reservations_one_live_per_seat');
-    await stack.rows('UPDATE reservations SET seat_id = $1 WHERE seat_id = $2', [shop.seat(2), shop.seat(1)]);
-    expect(await findViolatedRules(shop)).toContain('double-sold');
-    await stack.rows('DELETE FROM reservations WHERE seat_id = $1', [shop.seat(2)]);
-    expect(await findViolatedRules(shop)).toEqual(expect.arrayContaining(['accepted-lost', 'event-without-row']));
-  });
-});
-
 describe('E25: a season gets new prices', () => {
   it('orders are confirmed while the command waits for a lock, is frozen with its seats locked, and is killed', {
     ...TEST_OPTIONS,
@@ -340,5 +303,43 @@ describe('E25: a season gets new prices', () => {
     expect(again.output).toMatch(new RegExp(`${first.eventId}: unchanged.*${second.eventId}: changed`, 's'));
     await sell(3);
     await expectNoViolations({ journal: [...first.journal, ...second.journal] });
+  });
+});
+
+// These damage the shop on purpose, so no test with an audit can follow them.
+describe('negative controls', () => {
+  const findViolatedRules = async (shop: Shop) => {
+    const { violations } = await stack.auditWhenIdle(shop.journal);
+    return [...new Set(violations.map(({ rule }) => rule))].toSorted();
+  };
+
+  it('without acknowledgements, accepted orders are lost with the broker, and the audit reports them', {
+    ...TEST_OPTIONS,
+    tags: 'long',
+  }, async () => {
+    const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
+      PRODUCER_ACKS: '0',
+      TOKEN_SECRET: 'another secret of 32 characters or more',
+    });
+    const shop = await Shop.open(stack, apiWithoutAcks.url);
+    expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
+    pause('broker-1');
+    await shop.buy('bob', [2, 3]);
+    await killAndRestart('broker');
+    expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
+    await apiWithoutAcks.stop();
+  });
+
+  it('the audit reports a deleted row and a seat that was sold twice', { ...TEST_OPTIONS, tags: 'long' }, async () => {
+    const shop = await Shop.open(stack);
+    for (const order of [await shop.buy('ann', [1]), await shop.buy('bob', [2])]) {
+      expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');
+    }
+    await expectNoViolations(shop);
+    await stack.rows('DROP INDEX reservations_one_live_per_seat');
+    await stack.rows('UPDATE reservations SET seat_id = $1 WHERE seat_id = $2', [shop.seat(2), shop.seat(1)]);
+    expect(await findViolatedRules(shop)).toContain('double-sold');
+    await stack.rows('DELETE FROM reservations WHERE seat_id = $1', [shop.seat(2)]);
+    expect(await findViolatedRules(shop)).toEqual(expect.arrayContaining(['accepted-lost', 'event-without-row']));
   });
 });
