@@ -52,7 +52,8 @@ export async function findMissingRows(url: string, { tables }: DatabaseDump): Pr
   // Times are formatted in the time zone of the server.
   const isTime = (value: unknown) => typeof value === 'string' && /^\d{4}-\d\d-\d\dT/.test(value);
   return Object.entries(tables).flatMap(([table, rows]) => {
-    const columns = Object.keys(rows[0] ?? {}).filter((column) => column !== 'revision');
+    // `file_digest` only saves a comparison of the seats, and applying the event's file renews it.
+    const columns = Object.keys(rows[0] ?? {}).filter((column) => !['revision', 'file_digest'].includes(column));
     const textOf = (row: Row): string =>
       JSON.stringify(columns.map((column) => (isTime(row[column]) ? new Date(String(row[column])) : row[column])));
     const found = new Set(current.tables[table]?.map(textOf));
