@@ -42,7 +42,9 @@ export class PagesController {
   ): void {
     const visitor = { eventId, sessionId: this.#renewSession(reply), address, isPage: true };
     if (this.entrance.mustWait(visitor)) {
-      return this.documents.sendWaitingPage(reply, this.#listed(eventId), !isCrawler(request));
+      // The queue may open only with this visitor. One document for both cases is compressed only once.
+      const listed = { ...this.#listed(eventId), withQueue: [eventId] };
+      return this.documents.sendWaitingPage(reply, listed, !isCrawler(request));
     }
     if (isVisitor(request)) this.entrance.arrive(visitor);
     this.documents.sendShop(reply);

@@ -8,7 +8,7 @@ import {
   type QueueRecordOf,
   requestFingerprint,
 } from '@seatlog/booking';
-import { maxHoldMs, pollSchedule, type Queue } from '@seatlog/waiting-room';
+import { maxHoldMs, pollSchedule, type Queue, ROUND_MS } from '@seatlog/waiting-room';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
@@ -40,6 +40,7 @@ interface TurnRequest extends Visitor {
 export class WaitingRoomService implements BuyerQueue {
   /** Per queue, the records for its earlier visitors that are not in the log yet, and their append. */
   readonly #earlier = new WeakMap<Queue, { records: readonly QueueRecord[]; appended: Promise<void> | null }>();
+  readonly #schedules = new WeakMap<Queue, { poll: QueueStatus['poll']; phase: Queue['phase']; at: number }>();
 
   constructor(
     private readonly catalogue: CatalogueService,
@@ -66,7 +67,7 @@ export class WaitingRoomService implements BuyerQueue {
       admittedPerSecond,
       seatsLeft,
       outlook: outlook && pace?.limit === 'first-orders' ? { ...outlook, isPaceUnknown: true } : outlook,
-      poll: pollSchedule(this.log.rooms.shop, queue, paceDefaults(this.configuration)),
+      poll: this.#pollOf(queue),
       saleStartsAt,
       now,
     };
@@ -95,7 +96,7 @@ export class WaitingRoomService implements BuyerQueue {
       if (headStartMs > 0 && queue.admittingMs(fields.at) < HEAD_START_MS)
         await sleep(Math.min(headStartMs, HEAD_START_MS));
       const from = this.#from(command, fields.at);
-      const pollMs = this.log.rooms.shop.maxPollMs(queue);
+      const pollMs = this.#pollOf(queue).maxMs;
       await this.log.append({ type: 'Joined', ...fields, ...from, pollMs, replaces: place?.number ?? undefined });
     } else if (place.state === 'admitted' && !place.hasEntered) {
       await this.log.append({ type: 'Entered', ...fields });
@@ -158,6 +159,16 @@ export class WaitingRoomService implements BuyerQueue {
     await this.log.append({ type: 'Ordered', ...recordFields(queue, visitor), orderId });
     const current = this.log.queueOf(visitor.eventId);
     return current?.id !== queue.id || current.hasOrder(orderId);
+  }
+
+  /** A schedule depends on all queues, which is too much work for each request. So it lasts for a round. */
+  #pollOf(queue: Queue | undefined): QueueStatus['poll'] {
+    const at = performance.now();
+    const kept = queue && this.#schedules.get(queue);
+    if (kept !== undefined && kept.phase === queue?.phase && at - kept.at < ROUND_MS) return kept.poll;
+    const poll = pollSchedule(this.log.rooms.shop, queue, paceDefaults(this.configuration));
+    if (queue !== undefined) this.#schedules.set(queue, { poll, phase: queue.phase, at });
+    return poll;
   }
 
   #earlierRecords(queue: Queue, eventId: string): readonly QueueRecord[] {
