@@ -1,5 +1,5 @@
 // @module-tag long
-/** A copy of the checkout, with the changes that docs/checkout.md describes. */
+/** A copy of the checkout, with the changes that docs/reference/extending.md describes. */
 import * as fs from 'node:fs';
 import { join, relative } from 'node:path';
 import { isOwnMigration, migrate, readMigrations } from '@seatlog/booking-database';

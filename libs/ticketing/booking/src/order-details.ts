@@ -16,8 +16,8 @@ export function detailChoice(
 
 /**
  * Your own fields of an order, which go from the request through the log and the database to the ticket
- * (docs/checkout.md). They must not be personal, because the log cannot erase them. Each is `nullish`, because earlier
- * records lack it.
+ * (docs/reference/extending.md). They must not be personal, because the log cannot erase them. Each is `nullish`,
+ * because earlier records lack it.
  */
 export const orderDetailFields = {} satisfies Record<string, z.ZodOptional<z.ZodNullable>>;
 
