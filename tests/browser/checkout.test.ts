@@ -199,6 +199,32 @@ describe('the checkout', { tags: 'chromium' }, () => {
     }
   });
 
+  it('W8: keeps the doubt about an order after a reload and a visit to the bank, until it gets a ticket', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    const doubt = page.getByText("We can't tell whether your order went through.");
+    await chooseSeats(page, 'A-4-18');
+    await page.route('**/events/*/reservations', (route) => route.abort(), { times: 1 });
+    shop.addFault({ ...reservations, effect: new BookingError(409, 'SALE_NOT_STARTED') });
+    await pay(page);
+    await doubt.waitFor();
+    await page.reload();
+    await doubt.waitFor();
+
+    const json = new BookingError(402, 'PAYMENT_DECLINED').problem;
+    await page.route('**/challenges/o', (route) => route.fulfill({ status: 402, json }));
+    await page.goto(`${shop.url}/hall/spring-gala/payment/o`);
+    await doubt.waitFor();
+    expect(await page.getByText("You haven't been charged").count()).toBe(0);
+
+    await page.getByRole('link', { name: 'Back to your seats' }).click();
+    await pay(page);
+    await confirmation(page).waitFor();
+    await page.goto(`${shop.url}/hall/spring-gala`);
+    await page.getByRole('button', { name: 'Find seats' }).waitFor();
+    expect(await doubt.count()).toBe(0);
+  });
+
   it('P7: goes to the bank and back, and pays through the Payment Element', async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...galaPlan, test: undefined }] });
     const page = await openPage(shop.url);

@@ -105,7 +105,6 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     if (old !== null) {
       hall.continueFrom(old.hall);
       basket.continueFrom(old.basket);
-      payment.isInDoubt.value = old.payment.isInDoubt.peek();
       openSection.value = sameSection(old.openSection.peek(), old.hall.layout, hall.layout);
     }
     previous.current = { hall, basket, payment, openSection };

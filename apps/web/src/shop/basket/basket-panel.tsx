@@ -12,9 +12,9 @@ import { Icon } from '../../theme/icon.tsx';
 import styles from './basket-panel.module.css';
 import type { Basket } from './basket.ts';
 import { formatCountdown } from './countdown.ts';
+import { DoubtNotice, hasDoubt } from './doubt.tsx';
 import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
-import { paymentTexts } from './payment-texts.ts';
 import type { Payment } from './payment.ts';
 
 /** On such a screen, the open sheet covers the seats. */
@@ -39,7 +39,8 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   // The order keeps its seats while the bank works, also beyond the hold of the basket.
   const secondsLeft = isWaiting && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
-  const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !payment.isInDoubt.value;
+  const isInDoubt = hasDoubt(hall.plan.eventId);
+  const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !isInDoubt;
   const shortage = useMemo(() => computed(() => texts.shortage(hall.counts.value)), [hall]);
   const isOpen = useSheet(region, seats.length > 0, isWaiting);
   const isOnSale = sale.value.type === 'open';
@@ -120,11 +121,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </li>
           ))}
         </ul>
-        {payment.isInDoubt.value && (
-          <p class="message" role="alert">
-            {paymentTexts.inDoubt} <a href="/tickets">{paymentTexts.toTickets}</a>
-          </p>
-        )}
+        {isInDoubt && <DoubtNotice />}
         {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
           <p class="message">

@@ -9,6 +9,7 @@ import { TopBar } from '../top-bar.tsx';
 import { LostLink } from '../tickets/lost-link.tsx';
 import { refreshTickets } from '../tickets/ticket-refresh.ts';
 import styles from './challenge-page.module.css';
+import { DoubtNotice, hasDoubt, setDoubt } from './doubt.tsx';
 import { classifyFailure, provesUnpaid } from './payment-outcome.ts';
 import { paymentTexts as texts } from './payment-texts.ts';
 import { saveBasket } from './saved-basket.ts';
@@ -41,6 +42,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
           const isWaiting = !reply.ok && reply.problem?.challengeUrl !== undefined;
           if (!isWaiting) notifyTabs(eventId);
           if (reply.ok) {
+            setDoubt(eventId, false);
             void refreshTickets();
             return navigation.current.route(`/tickets/${reply.value.token}`, true);
           }
@@ -95,8 +97,10 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
         {problem.value !== null && isUnpaid(problem.value) && (
           <>
             <p class="message alarm" role="alert">
-              {texts.problem(problem.value, false)} {isHeld.value !== null && texts.afterFailure(isHeld.value)}
+              {texts.problem(problem.value, false, hasDoubt(eventId))}{' '}
+              {isHeld.value !== null && texts.afterFailure(isHeld.value)}
             </p>
+            {hasDoubt(eventId) && <DoubtNotice />}
             <div class={styles['actions']}>
               <a class="button main large" href={`/hall/${eventId}`}>
                 {isHeld.value === false ? texts.chooseAgain : texts.backToSeats}

@@ -10,6 +10,7 @@ import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
+import { setDoubt } from './doubt.tsx';
 import { classifyFailure, hasEndedAttempt, needsRemedy, provesUnpaid } from './payment-outcome.ts';
 import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
@@ -64,6 +65,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
     if (reply.ok) {
       forget(payment);
       forgetDetails();
+      setDoubt(eventId, false);
       rememberTicket(layout, reply.value.token, attempt.request, reply.timing);
       return onAccepted(reply.value.token);
     }
@@ -102,10 +104,10 @@ function forget(payment: Payment): void {
 }
 
 function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
-  const { basket } = payment.options;
+  const { basket, layout } = payment.options;
   tabStorage.removeItem(payment.storageKey);
   const isInDoubt = wasUnknown && !provesUnpaid(problem);
-  if (isInDoubt) payment.isInDoubt.value = true;
+  if (isInDoubt) setDoubt(layout.plan.eventId, true);
   const isShownInBasket = (isInDoubt && !needsRemedy(problem)) || problem?.code === 'SEAT_TAKEN';
   payment.state.value = { type: 'ready', problem: isShownInBasket ? null : problem };
   basket.setPrices(problem?.prices ?? []);

@@ -6,6 +6,7 @@ import type { Hall } from '../../seat-map/hall.ts';
 import type { Basket } from './basket.ts';
 import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
 import { beginOrder, ContactFields, enteredFields } from './contact-fields.tsx';
+import { hasDoubt } from './doubt.tsx';
 import { pay } from './payment-attempt.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
@@ -30,7 +31,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   const state = payment.state.value;
   const problem = state.type === 'ready' ? state.problem : null;
   const isHeld = basket.timer.secondsLeft.value !== null;
-  const isInDoubt = payment.isInDoubt.value;
+  const isInDoubt = hasDoubt(hall.plan.eventId);
   const isSending = state.type === 'sending';
 
   useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);

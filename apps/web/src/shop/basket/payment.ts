@@ -34,8 +34,6 @@ export interface PaymentOptions {
 }
 
 export class Payment {
-  /** True once an attempt has ended without its outcome. Its order may exist, whatever becomes of later attempts. */
-  readonly isInDoubt = signal(false);
   readonly state: Signal<PaymentState> = signal({ type: 'ready', problem: null });
   readonly options: PaymentOptions;
   readonly storageKey: string;
