@@ -55,6 +55,9 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
     region.current?.focus({ preventScroll: true });
     if (document.activeElement !== region.current) focusHeading();
   });
+  useEffect(() => {
+    if (paying.type !== 'sending') showLastMessage(region.current?.parentElement);
+  }, [paying.type]);
   return (
     <div
       class={styles['panel']}
@@ -121,7 +124,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
             </li>
           ))}
         </ul>
-        {isInDoubt && <DoubtNotice />}
+        {isInDoubt && seats.length === 0 && <DoubtNotice />}
         {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
           <p class="message">
@@ -133,6 +136,13 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
       {seats.length > 0 && <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
     </div>
   );
+}
+
+/** On an enlarged page, only a part of the panel is in view. The buyer would miss the result of a payment. */
+function showLastMessage(panel: Element | null | undefined): void {
+  const messages = panel?.querySelectorAll(`.message, .${styles['notice']}`) ?? [];
+  // Without a message, the card is incomplete, and has the focus.
+  ([...messages].at(-1) ?? panel?.querySelector(':focus'))?.scrollIntoView({ block: 'nearest' });
 }
 
 /** Returns whether the sheet of a narrow screen is open. */

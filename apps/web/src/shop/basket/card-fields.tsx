@@ -12,6 +12,7 @@ import { mountPaymentElement, type PaymentElement, type StripeSettings } from '.
 export interface CardField {
   /** Returns null if the input is incomplete. The field then says why. */
   readToken(): Promise<string | null>;
+  /** Does not scroll, so that the result of the payment stays in view. */
   focus(): void;
 }
 
@@ -26,7 +27,7 @@ export function TestCards({ field, hasChallenges, isDisabled, describedBy }: Tes
   const select = useRef<HTMLSelectElement>(null);
   useImperativeHandle(field, () => ({
     readToken: () => Promise.resolve(select.current?.value ?? null),
-    focus: () => select.current?.focus(),
+    focus: () => select.current?.focus({ preventScroll: true }),
   }));
   return (
     <label class={styles['card']}>
@@ -77,7 +78,7 @@ export function StripeCard({ field, settings, total: { amount, currency } }: Str
       message.value = 'token' in result ? null : (result.message ?? texts.stripeUnavailable);
       return 'token' in result ? result.token : null;
     },
-    focus: () => node.current?.focus(),
+    focus: () => node.current?.focus({ preventScroll: true }),
   }));
   return (
     <>

@@ -6,7 +6,7 @@ import type { Hall } from '../../seat-map/hall.ts';
 import type { Basket } from './basket.ts';
 import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
 import { beginOrder, ContactFields, enteredFields } from './contact-fields.tsx';
-import { hasDoubt } from './doubt.tsx';
+import { DoubtNotice, hasDoubt } from './doubt.tsx';
 import { pay } from './payment-attempt.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
@@ -75,6 +75,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
           {texts.problem(problem, isHeld, isInDoubt)}
         </p>
       )}
+      {isInDoubt && <DoubtNotice />}
       {state.type === 'waiting' ? (
         <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
       ) : (
