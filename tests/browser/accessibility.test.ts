@@ -72,6 +72,33 @@ describe('accessibility', { tags: 'chromium' }, () => {
     },
   );
 
+  it('W3: follows the focus through a map that is higher than the screen', async () => {
+    const shop = await startShop();
+    const viewport = { width: 480, height: 235 };
+    const page = await openPage(`${shop.url}/hall/spring-gala?view=map`, { viewport, reducedMotion: 'reduce' });
+    await page.locator('[data-section="0"]').press('Enter');
+    const seat = page.locator('[role=gridcell]:focus');
+    await seat.waitFor();
+    for (const key of ['Space', ...Array(6).fill('ArrowDown'), ...Array(6).fill('ArrowUp')]) {
+      await page.keyboard.press(key);
+      await expect.poll(() => seat.evaluate(isInSight)).toBe(true);
+    }
+  });
+
+  it('W8: brings the result of a payment onto the screen at a zoom of 400 percent', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url, { viewport: { width: 341, height: 162 } });
+    await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).press('Space');
+    await page.getByRole('button', { name: 'Pay', exact: true }).click();
+    await pay(page, 'tok_declined');
+    await expect.poll(() => page.getByText('Your card was declined.').evaluate(isInSight)).toBe(true);
+
+    await page.route('**/events/*/reservations', (route) => route.abort(), { times: 1 });
+    shop.addFault({ method: 'POST', path: '/events', effect: new BookingError(409, 'SALE_ENDED') });
+    await pay(page, 'tok_ok');
+    await expect.poll(() => page.getByText("We can't tell whether").evaluate(isInSight)).toBe(true);
+  });
+
   it('W16: of the text on the main button in forced colours', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url, { forcedColors: 'active' });

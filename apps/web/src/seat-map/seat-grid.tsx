@@ -64,6 +64,7 @@ export function SeatGrid(props: SeatGridProps) {
     else if (event.key === 'Escape') onLeave();
     else return;
     event.preventDefault();
+    requestAnimationFrame(scrollToFocus);
   };
   const label = (event: FocusEvent) => {
     const cell = event.target as HTMLElement;
@@ -88,6 +89,11 @@ export function SeatGrid(props: SeatGridProps) {
       ))}
     </div>
   );
+}
+
+/** On an enlarged page, the map is higher than the screen, and the basket covers a part of it. */
+function scrollToFocus(): void {
+  document.activeElement?.scrollIntoView({ block: 'nearest' });
 }
 
 interface SeatRowProps extends Pick<SeatGridProps, 'hall' | 'layout' | 'activeSeat'> {
