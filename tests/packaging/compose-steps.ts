@@ -12,7 +12,7 @@ import { sell } from './smoke-sale.ts';
 
 /** All buyers of the smoke sale have one address, and they do not queue. */
 const SALE_VARIABLES = { WAITING_ROOM: 'off', MAX_HELD_SEATS_PER_ADDRESS: '0', MAX_SEATS_PER_SESSION: '0' };
-const LAST_RELEASE = '3c4a62cb';
+const LAST_RELEASE = '7c004710';
 const LARGE_EVENT = 'midsummer-open-air';
 
 interface Step {
@@ -122,15 +122,14 @@ async function useControlRoom(project: ComposeProject): Promise<void> {
   await request('POST', 'actions', { action: 'stop-spike' });
 }
 
-/** Its images get tags of their own, because several releases have used the tag 0.1.0. */
+/** Its images get tags of their own, because this checkout may have the same version. */
 function unpackLastRelease(folder: string): void {
   mkdirSync(folder);
   execFileSync('git', ['archive', `--output=${folder}.tar`, LAST_RELEASE], { cwd: repository });
   execFileSync('tar', ['-xf', `${folder}.tar`, '-C', folder]);
   const file = join(folder, 'docker-compose.yml');
   const tagged = readFileSync(file, 'utf8').replaceAll(/(image: seatlog-\w+):.*/g, `$1:${LAST_RELEASE}`);
-  // It asks for more open files than some engines allow.
-  writeFileSync(file, tagged.replace(/^ *ulimits:.*\n/m, ''));
+  writeFileSync(file, tagged);
 }
 
 export const STEPS: Readonly<Record<string, Step>> = {
