@@ -17,6 +17,12 @@ it.each([
   ["winter's (", [2]],
   ['舞', [2]],
   ['hamlet may', []],
+  ['the 18th of May', [1]],
+  ['miserables on May 18 2035 at 19:30', [1]],
+  ['18may2035', [1]],
+  ['Jun1', [2]],
+  ['18h', [0]],
+  ['the ', []],
 ])('finds the events for %j', (search, found) => {
   expect(searchEvents(events, search, ({ name }) => name)).toEqual(found.map((index) => events[index]));
 });
@@ -46,6 +52,8 @@ it.each([
     ['3/4', '04/03/2020'],
     [1, 2],
   ],
+  [['27 3', '27. 3. 2020', '2020 03 27', '27 / 3 7.30', '7:30 27 3', '27 3 7 pm', '2020-03-27T19:30'], [0]],
+  [['3 4'], [1, 2]],
   [['2020-03-04', '7:30 amadeus'], [2]],
   [['7:30'], [0, 1, 2]],
   [['7.30'], [0, 1, 2, 3]],
@@ -54,7 +62,7 @@ it.each([
     [0, 2],
   ],
   [['2:22', '24/7', '7/30'], [3]],
-  [['9:30', '27/3/2021', '5/3', '31/2', '5am'], []],
+  [['9:30', '27/3/2021', '5/3', '31/2', '5am', '27 4', '27/3 at 9:30'], []],
 ])("finds the dates %j by the venue's clock", (searches, found) => {
   for (const search of searches) {
     expect(

@@ -1,7 +1,7 @@
 /** Finds an event in a long list, by the words that the list shows of it, and by its start. */
 import { type Performance, venueClock } from '@seatlog/seating-plans';
 import { formatNumber } from './formats.ts';
-import { canMean, TYPED_DATE } from './typed-dates.ts';
+import { canMean, respell, TYPED_DATE } from './typed-dates.ts';
 
 /** A shorter list has no search field. */
 export const MIN_SEARCHED_EVENTS = 11;
@@ -25,6 +25,16 @@ export function searchEvents<Event extends Partial<Performance>>(
   textOf: (event: Event) => string,
 ): readonly Event[] {
   const plain = search.normalize('NFKC').toLowerCase();
+  const found = matching(events, plain, textOf);
+  // The words as typed come first, because `the` and `1 2` can be parts of a name.
+  return found.length > 0 ? found : matching(events, respell(plain), textOf);
+}
+
+function matching<Event extends Partial<Performance>>(
+  events: readonly Event[],
+  plain: string,
+  textOf: (event: Event) => string,
+): readonly Event[] {
   const dates = (plain.match(TYPED_DATE) ?? []).map((typed) => ({ typed, inText: patternOf(typed) }));
   const wanted = wordsOf(plain.replaceAll(TYPED_DATE, ' ')).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
   if (wanted.length + dates.length === 0) return events;
