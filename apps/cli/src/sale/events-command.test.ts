@@ -55,7 +55,7 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   expect(await apply(on(4))).toMatchObject({ code: 0, stdout: expect.stringContaining(note) });
   const { events } = JSON.parse((await apply(on(5), ['--json'], '')).stdout);
   expect(events[0].move).toEqual({ hasNewDate: true, hasNewVenue: false, orders: 2, notified: 1 });
-  expect((await apply(on(5))).stdout).toContain('jazz: unchanged');
+  expect((await apply(on(5))).stdout).toMatch(/jazz: unchanged.*\n.* \(\w+ 1 May 2999, 20:00\)/);
   expect(await countMails()).toBe(4);
   expect(await daysToCancel()).toBeCloseTo(14, 0);
   await apply({ startsAt: new Date(Date.now() + 3 * DAY_MS).toISOString().slice(0, 16) });

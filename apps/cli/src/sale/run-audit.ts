@@ -8,9 +8,13 @@ import {
 } from '@seatlog/ticketing-stack';
 import { type AuditReport, auditShop, readJournal, rules } from '@seatlog/audit';
 import { formatMoney } from '@seatlog/booking';
+import { readEvents } from '@seatlog/booking-database';
 import { findRunningDemo, withoutGhostBuyers } from '@seatlog/demo';
 import { auditOutput } from '@seatlog/load-tests';
+import { terminalText } from '@seatlog/runtime';
+import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
+import { withDatabase } from './shop-database.ts';
 
 interface AuditOptions {
   readonly journal?: string;
@@ -42,14 +46,27 @@ export async function findEndpoints(
   return demo.endpoints;
 }
 
-function formatReport({ ok, figures, money, warnings, violations }: AuditReport): string {
+/** Returns the names of the performances by id. If they cannot be read, the report is printed without them. */
+async function readNames(databaseUrl: string): Promise<ReadonlyMap<string, string>> {
+  const reading = withDatabase({ databaseUrl, shopUrl: null }, (database) =>
+    readEvents(database, { includeOver: true }),
+  );
+  const events = await reading.catch(() => []);
+  return new Map(events.map((event) => [event.eventId, terminalText(performanceName(event))]));
+}
+
+function formatReport(
+  { ok, figures, money, warnings, violations }: AuditReport,
+  names: ReadonlyMap<string, string>,
+): string {
   const { seats, confirmed, rejected, cancelled, refunded, orders, events } = figures;
   const lines = [
     `${orders} orders, ${events} records in the log`,
     `${seats} seats: ${confirmed} sold; reservations: ${cancelled} cancelled, ${rejected} rejected, ${refunded} refunded`,
-    ...money.map(({ eventId, currency, captured, refunded: returned, sold }) => {
+    ...money.flatMap(({ eventId, currency, captured, refunded: returned, sold }) => {
       const format = (amount: number): string => (currency === '' ? '0' : formatMoney({ amount, currency }));
-      return `${eventId}: ${format(captured)} captured and ${format(returned)} refunded at the provider, ${format(sold)} sold`;
+      const line = `${eventId}: ${format(captured)} captured and ${format(returned)} refunded at the provider, ${format(sold)} sold`;
+      return names.has(eventId) ? [line, `  ${names.get(eventId)}`] : line;
     }),
     ...warnings.map((warning) => `! ${warning}`),
     ...[...Map.groupBy(violations, ({ rule }) => rule).values()].flatMap(formatViolations),
@@ -85,6 +102,9 @@ export async function auditEndpoints(
   // By default, V8 lets the heap grow to four times the live data, so it would keep the facts of audited events.
   setFlagsFromString('--heap-growing-percent=30');
   const report = await withoutGhostBuyers(endpoints, () => auditShop(endpoints, options));
-  await context.write(`${json ? JSON.stringify(auditOutput(report)) : formatReport(report)}\n`);
+  const text = json
+    ? JSON.stringify(auditOutput(report))
+    : formatReport(report, await readNames(endpoints.databaseUrl));
+  await context.write(`${text}\n`);
   return report.ok ? 0 : 1;
 }

@@ -130,7 +130,7 @@ export async function applyFiles(
     const verb = isStored || outcome === 'unchanged' || outcome === 'refused' ? outcome : `would be ${outcome}`;
     const link = isStored && shop?.shopUrl ? [`${shop.shopUrl}/hall/${eventId}`] : [];
     // The changes of a new event include its name and its start.
-    const name = outcome === 'changed' || outcome === 'refused' ? [nameOf(eventId)] : [];
+    const name = outcome === 'created' ? [] : [nameOf(eventId)];
     const details = [...name, ...changes, ...notes.map((note) => `note: ${note}`), ...link];
     return [`${eventId}: ${verb}, ${seats.toLocaleString('en')} seats`, ...details.map((line) => `  ${line}`)];
   });

@@ -6,6 +6,7 @@ import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
 import { stallDatabase } from '@seatlog/load-tests/levels/sale/stall-database';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
+import { performanceName } from '@seatlog/seating-plans';
 import type {
   ControlAction,
   ControlMark,
@@ -283,7 +284,7 @@ export class ControlRoom implements AsyncDisposable {
     const event = await this.#catalogue.readEvent(eventId);
     if (event === null) throw new ControlError(404, `There is no event ${eventId}.`);
     if (!event.test) throw new ControlError(409, `${eventId} is not a test event.`);
-    return event.name;
+    return performanceName(event);
   }
 
   /** A change that ends meanwhile is newer than the reading. */

@@ -1,28 +1,29 @@
+import type { Sale } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
-import { csvDecimal, download } from '../../page/download.ts';
+import { csvDecimal, csvName, download } from '../../page/download.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import { FailureMessage } from '../page.tsx';
 
 interface ExportDialogProps {
-  readonly eventId: string;
-  readonly performance: string;
+  readonly event: Sale['event'];
   readonly onClose: () => void;
 }
 
-export function ExportDialog({ eventId, performance, onClose }: ExportDialogProps) {
+export function ExportDialog({ event, onClose }: ExportDialogProps) {
   // The page of the sale needs no secret, so this asks for it.
   const { failure } = usePolled('/api/door', null);
   const [status, setStatus] = useState('');
   const save = async (name: 'orders' | 'totals') => {
     setStatus(`Loading the ${name} …`);
-    const isSaved = await download(`/api/sale/${eventId}/${name}.csv?${csvDecimal()}`, `${name}-${eventId}.csv`);
+    const isSaved = await download(`/api/sale/${event.eventId}/${name}.csv?${csvDecimal()}`, csvName(name, event));
     setStatus(isSaved ? `The ${name} are saved.` : `The ${name} could not be loaded. Try again.`);
   };
   return (
     <Dialog title="Export as CSV" onClose={onClose}>
       <p>
-        <b>{performance}</b>
+        <b>{performanceName(event)}</b>
       </p>
       <p>
         Both files have the money of the payment provider and that of the box office in separate columns. The orders

@@ -6,6 +6,7 @@ import { useAction } from '../use-action.ts';
 import styles from './money.module.css';
 
 interface RefundActionsProps {
+  readonly performance: string;
   readonly orderId: string;
   readonly reference: string;
   /** Only a refund that has failed can be repaid another way. Any other may still arrive. */
@@ -36,7 +37,14 @@ const DECISIONS = {
 };
 type Decision = keyof typeof DECISIONS;
 
-export function RefundActions({ orderId, reference, hasFailed, isNotFound = false, onChange }: RefundActionsProps) {
+export function RefundActions({
+  performance,
+  orderId,
+  reference,
+  hasFailed,
+  isNotFound = false,
+  onChange,
+}: RefundActionsProps) {
   const { post, failure, isInFlight } = useAction();
   const [asked, ask] = useState<Decision | null>(null);
   const send = async (action: 'retry' | Decision, body: object = {}): Promise<void> => {
@@ -75,6 +83,9 @@ export function RefundActions({ orderId, reference, hasFailed, isNotFound = fals
       {asked !== null && (
         <Dialog title={DECISIONS[asked].question} onClose={() => ask(null)}>
           <form class={styles['confirm']} onSubmit={(event) => decide(asked, event)}>
+            <p>
+              <b>{performance}</b>
+            </p>
             <p>{DECISIONS[asked].effect(orderId.slice(0, 8))}</p>
             <label>
               {DECISIONS[asked].prompt} Do not enter personal data.

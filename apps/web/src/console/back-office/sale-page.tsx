@@ -108,13 +108,7 @@ export function SalePage() {
       {money !== null && <Money sale={sale} money={money} />}
       <SaleFigures sale={sale} />
       <Attention sale={sale} />
-      {isExporting && (
-        <ExportDialog
-          eventId={event.eventId}
-          performance={performanceName(event)}
-          onClose={() => setExporting(false)}
-        />
-      )}
+      {isExporting && <ExportDialog event={event} onClose={() => setExporting(false)} />}
       {isCancelling && <CancelEventDialog event={event} onClose={() => setCancelling(false)} />}
     </Page>
   );

@@ -1,5 +1,6 @@
 /** The payments of an event that need an operator, in pages. */
 import type { Sale, SaleMoney, StuckPayment } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { countOf, formatDateTime, formatMoney, formatNumber } from '../../page/formats.ts';
 import { usePolled } from '../../page/use-polled.ts';
@@ -80,21 +81,21 @@ export function StuckPayments({ event, money }: { readonly event: Sale['event'];
       <FailureMessage failure={failure ?? later.failure} />
       <ul aria-label="Payments with problems">
         {(page > 1 ? (later.value ?? []) : money.stuckPayments).map((payment) => (
-          <Problem key={`${payment.reference} ${payment.problem}`} payment={payment} currency={event.currency} />
+          <Problem key={`${payment.reference} ${payment.problem}`} payment={payment} event={event} />
         ))}
       </ul>
     </>
   );
 }
 
-function Problem({ payment, currency }: { readonly payment: StuckPayment; readonly currency: string }) {
+function Problem({ payment, event }: { readonly payment: StuckPayment; readonly event: Sale['event'] }) {
   const { orderId, reference, problem, reason, amount, since, isNotFound } = payment;
   const { title, remedy, isOver } = isNotFound && problem === 'no-response' ? NOT_FOUND : PROBLEMS[problem];
   const [isRequested, setRequested] = useState(false);
   return (
     <li>
       <b class={isOver ? undefined : 'bad'}>
-        {title}: {formatMoney({ amount, currency })}
+        {title}: {formatMoney({ amount, currency: event.currency })}
       </b>
       <p>
         Order{' '}
@@ -114,6 +115,7 @@ function Problem({ payment, currency }: { readonly payment: StuckPayment; readon
       </p>
       {(problem === 'refund-failed' || problem === 'no-response') && (
         <RefundActions
+          performance={performanceName(event)}
           orderId={orderId}
           reference={reference}
           hasFailed={problem === 'refund-failed'}

@@ -41,7 +41,7 @@ export default function BoxOfficePage() {
   };
   return (
     <Page
-      title="Box office"
+      title={`Box office of ${performanceOf(offer)}`}
       where={
         <>
           <a href={`/sale?event=${eventId}`}>Sale</a> <b>Box office</b>

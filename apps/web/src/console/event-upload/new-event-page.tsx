@@ -112,7 +112,7 @@ export default function NewEventPage() {
           {preview?.plan && <HallPreview plan={preview.plan} />}
           {preview?.dryRun && <Changes dryRun={preview.dryRun} />}
           <Submit
-            dryRun={preview?.dryRun ?? null}
+            preview={preview}
             result={result}
             isReady={isCurrent && !action.isInFlight}
             onApply={() => void apply()}
@@ -124,14 +124,14 @@ export default function NewEventPage() {
 }
 
 interface SubmitProps {
-  readonly dryRun: EventOutcome | null;
+  readonly preview: EventPreview | null;
   readonly result: EventOutcome | null;
   readonly isReady: boolean;
   readonly onApply: () => void;
 }
 
-function Submit({ dryRun, result, isReady, onApply }: SubmitProps) {
-  const { outcome, move } = dryRun ?? {};
+function Submit({ preview, result, isReady, onApply }: SubmitProps) {
+  const { outcome, move } = preview?.dryRun ?? {};
   const [isAsking, setAsking] = useState(false);
   const canApply = isReady && (outcome === 'created' || outcome === 'changed');
   return (
@@ -153,24 +153,36 @@ function Submit({ dryRun, result, isReady, onApply }: SubmitProps) {
           <a href={`/sale?event=${result.eventId}`}>Watch its sale</a>
         </>
       )}
-      {isAsking && move !== undefined && <MoveDialog move={move} onApply={onApply} onClose={() => setAsking(false)} />}
+      {isAsking && move !== undefined && preview?.plan && (
+        <MoveDialog
+          performance={performanceName(preview.plan)}
+          move={move}
+          onApply={onApply}
+          onClose={() => setAsking(false)}
+        />
+      )}
     </div>
   );
 }
 
 interface MoveDialogProps {
+  /** As it is after the move. */
+  readonly performance: string;
   readonly move: EventMove;
   readonly onApply: () => void;
   readonly onClose: () => void;
 }
 
-function MoveDialog({ move: { orders, notified, hasNewDate }, onApply, onClose }: MoveDialogProps) {
+function MoveDialog({ performance, move: { orders, notified, hasNewDate }, onApply, onClose }: MoveDialogProps) {
   const confirm = () => {
     onClose();
     onApply();
   };
   return (
     <Dialog title={`Move an event with ${countOf(orders, 'order')}?`} onClose={onClose}>
+      <p>
+        After the move: <b>{performance}</b>
+      </p>
       <p>
         This sends a mail to {countOf(notified, 'buyer')}, which cannot be undone.
         {orders > notified && ` The shop cannot reach ${countOf(orders - notified, 'buyer')} without an address.`}

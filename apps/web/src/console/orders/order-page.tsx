@@ -25,7 +25,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
   const number = order.orderId.slice(0, 8);
   return (
     <Page
-      title={`Order ${number}`}
+      title={`Order ${number} for ${performanceOf(order)}`}
       where={
         <>
           <a href="/orders">Orders</a> <b class="mono">{number}</b>

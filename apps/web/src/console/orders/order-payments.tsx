@@ -1,6 +1,7 @@
 import type { OperatorOrderDetails, PaymentStep } from '@seatlog/contracts';
 import { formatDateTime, formatMoney } from '../../page/formats.ts';
 import { RefundActions } from '../back-office/refund-actions.tsx';
+import { performanceOf } from '../performance-of.ts';
 import styles from './orders.module.css';
 
 const STEPS: Readonly<Record<PaymentStep['type'], string>> = {
@@ -24,12 +25,13 @@ const STEPS: Readonly<Record<PaymentStep['type'], string>> = {
 
 /** The reference and the history of each payment of an order. */
 export function OrderPayments({
-  order: { orderId, currency, payments },
+  order,
   onChange,
 }: {
   readonly order: OperatorOrderDetails;
   readonly onChange: () => void;
 }) {
+  const { orderId, currency, payments } = order;
   return (
     <>
       {payments.map(({ reference, isDuplicate, hasFailedRefund, history }) => (
@@ -55,7 +57,15 @@ export function OrderPayments({
               </li>
             ))}
           </ol>
-          {hasFailedRefund && <RefundActions orderId={orderId} reference={reference} hasFailed onChange={onChange} />}
+          {hasFailedRefund && (
+            <RefundActions
+              performance={performanceOf(order)}
+              orderId={orderId}
+              reference={reference}
+              hasFailed
+              onChange={onChange}
+            />
+          )}
         </section>
       ))}
     </>

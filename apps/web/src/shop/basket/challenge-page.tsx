@@ -1,9 +1,11 @@
 /** An order that waits for the bank or for 3-D Secure. The bank returns to this page, and any tab of the session can open it. */
 import { useSignal } from '@preact/signals';
-import type { AcceptedReservation, CurrentBasket, Problem } from '@seatlog/contracts';
+import type { AcceptedReservation, CurrentBasket, EventSummary, Problem } from '@seatlog/contracts';
+import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
+import { useLoaded } from '../../page/use-loaded.ts';
 import { useTitle } from '../../page/use-title.ts';
 import { TopBar } from '../top-bar.tsx';
 import { LostLink } from '../tickets/lost-link.tsx';
@@ -70,6 +72,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
       <TopBar />
       <main>
         <h1>{title}</h1>
+        {(challengeUrl !== undefined || isUnpaid(problem.value)) && <Performance eventId={eventId} />}
         {problem.value === null && delay.value !== null && (
           <p role="status">
             {texts.waiting(delay.value, true).title} {texts.waiting(delay.value, true).hint}
@@ -111,6 +114,11 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
       </main>
     </div>
   );
+}
+
+function Performance({ eventId }: { readonly eventId: string }) {
+  const event = useLoaded<EventSummary>(`/events/${eventId}`);
+  return event.type === 'loaded' && <b>{performanceName(event.value)}</b>;
 }
 
 /** This route starts no new attempt, so a missing place is also the outcome of the buyer's own. */
