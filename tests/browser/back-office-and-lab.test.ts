@@ -143,19 +143,37 @@ describe('the console', { tags: 'chromium' }, () => {
     await door.getByRole('button', { name: /^Spring Gala/ }).click();
     await door.getByLabel('Name of this door').fill('<b>North</b>');
     await door.getByRole('searchbox').fill('soren');
+    await door.route(/search=/, (route) => route.abort());
     await click(door, 'Check');
+    await door.getByText('“soren” has failed. There is no connection. We keep trying.').waitFor();
+    await door.unrouteAll();
     await door.getByRole('button', { name: /^Admit / }).click();
     await door.getByRole('button', { name: /^Undo the admission of/ }).click();
     await click(door, 'Undo it');
     await door.getByRole('button', { name: /^Admit / }).waitFor();
     await office.getByText(/undone on .* at <b>North<\/b>/).waitFor();
+    expect(await office.title()).toMatch(/^Order \w+ for Spring Gala \(.*\d:\d\d\)/);
 
     await office.goto(`${system.url}/sale?event=spring-gala`);
     await click(office, 'Export…');
     const [file] = await Promise.all([office.waitForEvent('download'), click(office, 'Save the orders')]);
+    expect(file.suggestedFilename()).toMatch(/^orders-spring-gala-\d{4}-\d\d-\d\d-1930\.csv$/);
     expect(readFileSync(await file.path(), 'utf8').match(/"box-office".*?Prøve"/g)).toEqual([
       `"box-office","confirmed","'${name}"`,
     ]);
+  });
+
+  it('names the performance before its buyers are told of a move, and in the audit', { tags: 'long' }, async () => {
+    const shop = await Shop.open(system.stack);
+    expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
+    const page = await system.open(`/sale/new#secret=${system.stack.endpoints.operatorSecret}`);
+    const moved = { id: shop.eventId, name: 'Hamlet', startsAt: '2435-05-19 14:30', timeZone: 'Asia/Tokyo' };
+    const sections = [{ name: 'A', rows: 1, seats: 20, price: 95 }];
+    await page.getByRole('textbox').fill(JSON.stringify({ ...moved, test: true, currency: 'EUR', sections }));
+    await click(page, 'Apply the changes');
+    await page.getByRole('dialog').getByText('Hamlet (Sat 19 May 2435, 14:30)').waitFor();
+    const audit = await system.stack.seatlog('audit', '--event', shop.eventId);
+    expect(audit).toMatch(/sold\n +Gala \d+ \(\w+ 5 Apr 2999, 19:30\)/);
   });
 
   it('shows the database behind the log while the worker is paused, and rebuilds the seat map', {

@@ -34,6 +34,6 @@ export function describeEvent({ event, eventId }: Pick<TicketOrder, 'event' | 'e
 
 /** Turns an outage of the database into a problem that clients retry. */
 export function unavailable(cause: unknown): never {
-  const detail = isSlowStatement(cause) ? SLOW_STATEMENT : undefined;
+  const detail = isSlowStatement(cause) ? SLOW_STATEMENT : "The shop's database is unavailable";
   throw isTransientDatabaseError(cause) ? new BookingProblem('STATUS_UNAVAILABLE', detail, { cause }) : cause;
 }

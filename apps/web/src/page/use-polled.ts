@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useCallback, useEffect, useState } from 'preact/hooks';
 import { type Failure, pauseAfter, sendRequest } from './http.ts';
 import { secret } from './secret.ts';
 import { pauseUntilWake } from './wake.ts';
@@ -33,5 +33,6 @@ export function usePolled<T>(url: string | null, intervalMs: number | null): Pol
     return () => unmounted.abort();
   }, [url, intervalMs, refreshes, secret.value]);
   const value = loaded?.url === url ? loaded.value : null;
-  return { value, failure, refresh: () => setRefreshes((count) => count + 1) };
+  const refresh = useCallback(() => setRefreshes((count) => count + 1), []);
+  return { value, failure, refresh };
 }

@@ -3,7 +3,7 @@ import { effect, signal } from '@preact/signals';
 import type { DoorCounts, DoorEvent, DoorOrder, Found } from '@seatlog/contracts';
 import { performanceName } from '@seatlog/seating-plans';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { csvDecimal, download } from '../../page/download.ts';
+import { csvDecimal, csvName, download } from '../../page/download.ts';
 import { formatNumber } from '../../page/formats.ts';
 import { SecretForm } from '../../page/secret-form.tsx';
 import { rememberSecret } from '../../page/secret-link.ts';
@@ -13,7 +13,7 @@ import { ThemeSwitch } from '../../theme/theme-switch.tsx';
 import { SearchedEvents } from '../searched-events.tsx';
 import { Camera } from './camera.tsx';
 import styles from './door.module.css';
-import { GuestList } from './guest-list.tsx';
+import { GuestList, SearchProgress } from './guest-list.tsx';
 import { ScanOutcome } from './scan-outcome.tsx';
 import { Scanner } from './scanner.ts';
 import { type AdmittedTicket, UndoDialog } from './undo-dialog.tsx';
@@ -149,11 +149,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
         </p>
       )}
       <CodeOrSearch onEnter={enter} />
-      {search !== '' && found.failure !== null && (
-        <p class="message alarm" role="alert">
-          The search has failed. Try again.
-        </p>
-      )}
+      {search !== '' && <SearchProgress search={search} found={found} />}
       {found.value !== null && (
         <GuestList found={found.value} onAdmit={(code) => void scan(code)} onUndo={setUndoing} />
       )}
@@ -166,17 +162,17 @@ function Door({ event }: { readonly event: DoorEvent }) {
           onClose={() => setUndoing(null)}
         />
       )}
-      <Settings eventId={event.eventId} onProblem={setProblem} />
+      <Settings event={event} onProblem={setProblem} />
     </>
   );
 }
 
-function Settings({ eventId, onProblem }: { readonly eventId: string; readonly onProblem: (text: string) => void }) {
+function Settings({ event, onProblem }: { readonly event: DoorEvent; readonly onProblem: (text: string) => void }) {
   const sort = listOrder.value || 'name';
   const saveList = async () => {
     const isSaved = await download(
-      `/door/events/${eventId}/list.csv?sort=${sort}&${csvDecimal()}`,
-      `door-list-${eventId}.csv`,
+      `/door/events/${event.eventId}/list.csv?sort=${sort}&${csvDecimal()}`,
+      csvName('door-list', event),
     );
     onProblem(isSaved ? '' : 'The door list could not be loaded. Try again.');
   };

@@ -1,11 +1,30 @@
 import type { DoorOrder, Found, Ticket } from '@seatlog/contracts';
+import { useEffect } from 'preact/hooks';
 import { formatMinute } from '../../page/formats.ts';
+import { isRefusal } from '../../page/http.ts';
+import type { Polled } from '../../page/use-polled.ts';
 import styles from './door.module.css';
 import type { AdmittedTicket } from './undo-dialog.tsx';
 
 interface Handlers {
   readonly onAdmit: (code: string) => void;
   readonly onUndo: (ticket: AdmittedTicket) => void;
+}
+
+/** Repeats a search that has failed. Its field is already empty for the next scan, so the staff would have to type it again. */
+export function SearchProgress({ search, found }: { readonly search: string; readonly found: Polled<unknown> }) {
+  const { value, failure, refresh } = found;
+  useEffect(() => {
+    const timer = failure === null || isRefusal(failure) ? undefined : setTimeout(refresh, failure.retryAfterMs);
+    return () => clearTimeout(timer);
+  }, [failure, refresh]);
+  if (failure === null) return value === null && <p role="status">Searching …</p>;
+  return (
+    <p class="message alarm" role="alert">
+      The search for “<bdi>{search}</bdi>” has failed. {failure.problem?.detail ?? 'There is no connection'}.
+      {!isRefusal(failure) && ' We keep trying.'}
+    </p>
+  );
 }
 
 /** The orders that a search has found. */
