@@ -88,6 +88,45 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
   });
 
+  it('reads whether a slow cancellation still needs the page', async () => {
+    const page = await openPage((await startShop()).url);
+    await chooseSeats(page, 'A-4-18');
+    await pay(page);
+    await page.getByRole('button', { name: 'Cancel and get a refund' }).click();
+    let failing = 'DELETE';
+    await page.route('**/reservations/*', (route) =>
+      route.request().method() === failing ? abort(route) : route.continue(),
+    );
+    await page.getByRole('button', { name: 'Cancel and refund €95' }).click();
+    await page.getByText('please keep this page open').waitFor();
+    failing = 'GET';
+    await page.getByText('You can close this page').waitFor();
+    await page.waitForEvent('requestfailed');
+    expect(await page.getByText('the codes there are valid').count()).toBe(0);
+    await page.unrouteAll();
+    await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
+  });
+
+  it.each([
+    ['/tickets', '**/reservations', 'Lost the link to your tickets?'],
+    ['/hall/spring-gala', '**/halls/*', 'Waiting for the seat map'],
+  ])('gets more than an empty page at %s while %s is silent', async (path, silent, text) => {
+    const page = await openPage('about:blank', {}, () => {
+      AbortSignal.timeout = () => new AbortController().signal;
+    });
+    await page.route(silent, () => {});
+    await page.goto((await startShop()).url + path);
+    await expect.poll(() => page.getByText(text).isVisible()).toBe(true);
+  });
+
+  it('reads for which performance a payment has failed', async () => {
+    const page = await openPage('about:blank');
+    await page.route('**/challenges/*', (route) => route.fulfill({ status: 402, json: { code: 'PAYMENT_DECLINED' } }));
+    await page.route('**/events/spring-gala', (route) => route.fulfill({ json: galaPlan }));
+    await page.goto(`${(await startShop()).url}/hall/spring-gala/payment/1`);
+    await expect.poll(() => page.locator('main').innerText()).toMatch(/not go through\s+Spring Gala \(.*\d:\d\d\)/);
+  });
+
   it('reads why no seats are found while the basket cannot be read, and gets them afterwards', async () => {
     const page = await openPage('about:blank');
     await page.addInitScript(() => localStorage.setItem('seatlog.user', 'guest-1'));

@@ -96,6 +96,7 @@ export const hallTexts = {
   mapFailed: 'Your browser could not draw the map. Please choose your seats from this list.',
   unreachable: (mapUrl: string) => `The seat map at ${mapUrl} cannot be reached at the moment. Trying again …`,
   holdsUnavailable: 'Seats in other baskets are not shown at the moment.',
+  loading: 'Waiting for the seat map …',
   building: 'The seat map is loading. You can choose seats as soon as it is complete.',
   stepper: { all: 'Number of seats', fewer: 'One seat fewer', more: 'One seat more' },
   together: (count: number) => (count === 1 ? 'seat' : 'together'),

@@ -283,7 +283,7 @@ function Skeleton({ plan, turn }: { readonly plan: Loaded<SeatingPlan>; readonly
               {shopTexts.turnUnavailable}
             </p>
           )}
-          <div class={styles['skeleton']} />
+          <div class={styles['skeleton']}>{!lacksMap && !lacksTurn && <p>{texts.loading}</p>}</div>
         </div>
       </main>
       <aside class={styles['side']} />

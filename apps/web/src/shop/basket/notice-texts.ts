@@ -4,7 +4,7 @@ import { hallTexts } from '../../seat-map/hall-texts.ts';
 export const noticeTexts = {
   ...hallTexts,
   unreachable: "We can't reach the shop. Your seats stay selected, and we keep trying.",
-  busy: 'The shop is very busy. Your seats stay selected, and we keep trying to hold them.',
+  busy: 'The shop is very busy, or has a fault. Your seats stay selected, and we keep trying to hold them.',
   removed: 'These seats are no longer in your basket.',
   ifPaid: 'If you have paid for them, you find them under My tickets.',
   stillFree: 'still available',

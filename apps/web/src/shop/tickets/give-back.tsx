@@ -1,9 +1,11 @@
 import type { ReservationStatus } from '@seatlog/contracts';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { CancelDialog } from './cancel-dialog.tsx';
 import { hasEnded, type Order } from './order.ts';
 import styles from './refunds.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
+
+const SLOW_MS = 3000;
 
 interface GiveBackProps {
   readonly order: Order;
@@ -21,7 +23,14 @@ export function GiveBack({ order, status, performance, placeOf, card, onAccepted
   const seats = remaining
     .filter(({ admitted }) => !admitted)
     .map(({ seatId, price }) => ({ seatId, place: placeOf(seatId), amount: price.amount }));
-  const isBusy = order.isCancelling.value;
+  const cancellation = order.cancellation.value;
+  const isBusy = cancellation !== null;
+  const [isSlow, setSlow] = useState(false);
+  useEffect(() => {
+    setSlow(false);
+    const timer = setTimeout(() => setSlow(isBusy), SLOW_MS);
+    return () => clearTimeout(timer);
+  }, [isBusy]);
   const button = (kind: 'all' | 'some', text: string) => (
     <button type="button" class="button" aria-disabled={isBusy} onClick={() => setAsking(isBusy ? null : kind)}>
       {text}
@@ -31,6 +40,11 @@ export function GiveBack({ order, status, performance, placeOf, card, onAccepted
     <div class={styles['buttons']}>
       {status.status === 'CONFIRMED' && remaining.length > 1 && seats.length > 0 && button('some', texts.returnSome)}
       {seats.length === remaining.length && button('all', isBusy ? texts.cancelling : texts.cancel)}
+      {isBusy && isSlow && (
+        <p class="message" role="status">
+          {texts.slowCancellation[cancellation]}
+        </p>
+      )}
       {asking !== null && (
         <CancelDialog
           performance={performance}

@@ -13,7 +13,8 @@ export class Order {
   readonly hasFailed = signal(false);
   /** True while the order is pending for unusually long. */
   readonly isDelayed = signal(false);
-  readonly isCancelling = signal(false);
+  /** An `accepted` cancellation is in the log, and no longer needs this page. Null once the database has decided. */
+  readonly cancellation: Signal<'sending' | 'accepted' | null> = signal(null);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
   readonly clock = new ServerClock();
@@ -31,6 +32,7 @@ export class Order {
 
   async follow(): Promise<void> {
     const follower = ++this.#follower;
+    const startedAt = performance.now();
     for (let refundPollMs = MIN_REFUND_POLL_MS; ; ) {
       const reply = await sendRequest<ReservationStatus>(`${this.#url}?with=tickets`);
       if (!this.#isOpen || follower !== this.#follower) return;
@@ -43,7 +45,7 @@ export class Order {
       if (reply.ok) this.#show(reply.value);
       if (!reply.ok) await pauseAfter(reply);
       else if (reply.value.status === 'PENDING' || this.#givenBack.length > 0) {
-        await pause(reply.value.nextPollMs ?? CANCELLATION_POLL_MS);
+        await pause(reply.value.nextPollMs ?? cancellationPollMs(performance.now() - startedAt));
       } else if (lacksTickets(reply.value)) await pause(TICKETS_POLL_MS);
       else if (reply.value.seats.some(({ refund }) => refund === 'on-its-way' || refund === 'failed')) {
         await pause(refundPollMs);
@@ -61,20 +63,21 @@ export class Order {
     const isDecided = seats.every(hasEnded) || seats.some(({ admitted }) => admitted) || hasEnded(current);
     if (seats.length === 0 || !isDecided) return;
     this.#givenBack = [];
-    this.isCancelling.value = false;
+    this.cancellation.value = null;
   }
 
   /** Cancels the order if these are all its remaining seats. `onAccepted` gets the header `Server-Timing`. */
   async giveBack(seatIds: readonly string[], onAccepted: (timing: string) => void): Promise<void> {
-    this.isCancelling.value = true;
+    this.cancellation.value = 'sending';
     this.refusal.value = null;
     const reply = await this.#requestReturn(seatIds);
     if (reply.ok) {
       onAccepted(reply.timing);
       this.#givenBack = seatIds;
+      this.cancellation.value = 'accepted';
     } else {
       this.refusal.value = reply.problem;
-      this.isCancelling.value = false;
+      this.cancellation.value = null;
     }
     await this.follow();
   }
@@ -105,8 +108,10 @@ export function lacksTickets({ status, tickets }: ReservationStatus): boolean {
   return status === 'CONFIRMED' && !tickets;
 }
 
+/** A cancellation usually takes a moment, but it waits in the log for as long as the workers are down. */
+const cancellationPollMs = (waitedMs: number): number => Math.min(100 + waitedMs / 4, TICKETS_POLL_MS);
+
 const TICKETS_POLL_MS = 2000;
-const CANCELLATION_POLL_MS = 100;
 const MIN_REFUND_POLL_MS = 200;
 const MAX_REFUND_POLL_MS = 15_000;
 const DELAYED_MS = 10_000;

@@ -43,7 +43,7 @@ function TicketOrder({ token }: { readonly token: string }) {
     <div class={styles['page']}>
       <TopBar isTickets />
       <main>
-        {order.hasFailed.value && (
+        {order.hasFailed.value && order.cancellation.value === null && (
           <p class="message" role="status">
             {texts.unavailable}
           </p>

@@ -65,7 +65,7 @@ export function TicketsPage() {
             <small>{texts.stored}</small>
           </>
         )}
-        {listing.value !== null && <LostLink />}
+        <LostLink />
       </main>
       {latest !== undefined && <EventGhostBar eventId={latest.eventId} />}
     </div>

@@ -133,6 +133,10 @@ export const ticketTexts = {
   othersStay: 'You get their price back. Your other seats stay valid.',
   returnChosen: (seats: number, amount: string) => (seats === 0 ? 'Return' : `Return and refund ${amount}`),
   cancelling: 'Cancelling …',
+  slowCancellation: {
+    sending: "Your cancellation can't be confirmed at the moment. We keep trying, so please keep this page open.",
+    accepted: 'We have your cancellation, but it is taking longer than usual. You can close this page.',
+  },
   notCancelled: ({ detail }: Problem) => `Your order has not been cancelled. ${detail}. Your ticket is still valid.`,
   chooseOthers: 'Choose other seats',
   refundableUntil: (time: string, timeZone: string | undefined, isPast: boolean) =>
