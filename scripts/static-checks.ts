@@ -14,14 +14,20 @@ export const browserChecks: readonly Step[] = [
   toolStep('styles in the oldest browsers', 'biome', ['lint', '.']),
 ];
 
-/** The slowest come first, so that none runs alone at the end. The threads of tsc repeat each other's work, so it gets one. */
+/** The threads of tsc repeat each other's work, so it gets one. With its cache, it checks only what a change can affect. */
+function typeCheck(name: string, project: string): Step {
+  const cache = `.cache/typecheck/${project}/tsbuildinfo`;
+  return toolStep(name, 'tsc', ['-p', project, '--singleThreaded', '--incremental', '--tsBuildInfoFile', cache]);
+}
+
+/** The slowest come first, so that none runs alone at the end. */
 export const staticChecks: readonly Step[] = [
   { name: 'dependency rules', run: checkDependencies },
   toolStep('lint', 'oxlint'),
-  toolStep('types', 'tsc', ['-p', 'tsconfig.json', '--singleThreaded']),
+  typeCheck('types', '.'),
   toolStep('unused code', 'knip', ['--no-progress']),
   ...browserChecks,
-  toolStep('types of the web pages', 'tsc', ['-p', 'apps/web', '--singleThreaded']),
+  typeCheck('types of the web pages', 'apps/web'),
   toolStep('format', 'biome', ['format', '.']),
 ];
 
