@@ -1,8 +1,13 @@
+import { hash } from 'node:crypto';
 import { defineConfig } from 'vite';
 import { OLDEST_BROWSERS } from './browser-support/oldest-browsers.ts';
 
 export default defineConfig({
   base: '/',
+  // By default, each name also has the number of its line, which compresses badly.
+  css: {
+    modules: { generateScopedName: (name, _file, css) => `_${name}_${hash('sha256', css, 'base64url').slice(0, 5)}` },
+  },
   build: {
     target: Object.entries(OLDEST_BROWSERS).map(([browser, version]) => `${browser.replace('safari_', '')}${version}`),
     // The content security policy forbids data URLs for fonts.
