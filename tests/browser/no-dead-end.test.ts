@@ -109,6 +109,7 @@ describe('a visitor', { tags: 'chromium' }, () => {
 
   it.each([
     ['/tickets', '**/reservations', 'Lost the link to your tickets?'],
+    ['/tickets/token', '**/reservations/*', 'Waiting for the ticket'],
     ['/hall/spring-gala', '**/halls/*', 'Waiting for the seat map'],
   ])('gets more than an empty page at %s while %s is silent', async (path, silent, text) => {
     const page = await openPage('about:blank', {}, () => {

@@ -48,6 +48,7 @@ function TicketOrder({ token }: { readonly token: string }) {
             {texts.unavailable}
           </p>
         )}
+        {status === null && plan === null && !order.hasFailed.value && <p>{texts.loading}</p>}
         {status === null && plan !== null && <h1 data-status="PENDING">{texts.recording}</h1>}
         {status !== null && <TicketView token={token} order={order} status={status} event={event} plan={plan} />}
       </main>

@@ -50,6 +50,7 @@ export const ticketTexts = {
   rejected: 'Not booked',
 
   ticket: 'Ticket',
+  loading: 'Waiting for the ticket …',
   recording: RECORDING,
   status: ({ status, reason, seats }: ReservationStatus) =>
     ({
