@@ -214,7 +214,7 @@ describe('the checkout', { tags: 'chromium' }, () => {
     const json = new BookingError(402, 'PAYMENT_DECLINED').problem;
     await page.route('**/challenges/o', (route) => route.fulfill({ status: 402, json }));
     await page.goto(`${shop.url}/hall/spring-gala/payment/o`);
-    await doubt.waitFor();
+    await page.getByText("We can't tell whether an earlier order went through.").waitFor();
     expect(await page.getByText("You haven't been charged").count()).toBe(0);
 
     await page.getByRole('link', { name: 'Back to your seats' }).click();

@@ -103,7 +103,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
               {texts.problem(problem.value, false, hasDoubt(eventId))}{' '}
               {isHeld.value !== null && texts.afterFailure(isHeld.value)}
             </p>
-            {hasDoubt(eventId) && <DoubtNotice />}
+            {hasDoubt(eventId) && <DoubtNotice isEarlier />}
             <div class={styles['actions']}>
               <a class="button main large" href={`/hall/${eventId}`}>
                 {isHeld.value === false ? texts.chooseAgain : texts.backToSeats}

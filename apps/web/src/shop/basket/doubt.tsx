@@ -16,10 +16,11 @@ export function setDoubt(eventId: string, isInDoubt: boolean): void {
   tabStorage.setItem(keyOf(eventId), String(isInDoubt));
 }
 
-export function DoubtNotice() {
+/** `isEarlier` is for a page that says that a later payment has failed. */
+export function DoubtNotice({ isEarlier = false }: { readonly isEarlier?: boolean }) {
   return (
     <p class="message" role="alert">
-      {texts.inDoubt} <a href="/tickets">{texts.toTickets}</a>
+      {texts.inDoubt(isEarlier)} <a href="/tickets">{texts.toTickets}</a>
     </p>
   );
 }

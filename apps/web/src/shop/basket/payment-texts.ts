@@ -97,8 +97,8 @@ export const paymentTexts = {
   afterFailure: (isHeld: boolean) => (isHeld ? 'Your seats are held for a short time.' : hallTexts.expired),
   chooseAgain: 'Choose seats again',
   backToSeats: 'Back to your seats',
-  inDoubt:
-    "We can't tell whether your order went through. Please check your tickets and your email before you pay again.",
+  inDoubt: (isEarlier: boolean) =>
+    `We can't tell whether ${isEarlier ? 'an earlier' : 'your'} order went through. Please check your tickets and your email before you pay again.`,
   toTickets: 'Check my tickets',
   unknown: {
     title: 'Look for your tickets where you ordered',
