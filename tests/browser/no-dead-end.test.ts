@@ -88,6 +88,14 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
   });
 
+  it('gets back to the events on a phone while the seat map is down', async () => {
+    const page = await openPage('about:blank', { viewport: { width: 390, height: 720 } });
+    await page.route('**/halls/*', abort);
+    await page.goto(`${(await startShop()).url}/hall/spring-gala`);
+    await page.getByText('cannot be reached').waitFor();
+    expect(await page.getByRole('link', { name: 'All events' }).getAttribute('href')).toBe('/');
+  });
+
   it('reads whether a slow cancellation still needs the page', async () => {
     const page = await openPage((await startShop()).url);
     await chooseSeats(page, 'A-4-18');

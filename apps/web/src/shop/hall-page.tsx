@@ -223,15 +223,22 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
 function Title({ plan }: { readonly plan: SeatingPlan }) {
   return (
     <div class={styles['title']}>
-      <a class={styles['back']} href="/" aria-label={texts.allEvents}>
-        <Icon name="left" size={20} />
-      </a>
+      <BackLink />
       <h1 data-length={lengthOf(plan.name)}>{plan.name}</h1>
       <p>
         {formatStart(plan.startsAt, plan.timeZone)}
         {plan.venue !== undefined && <span>{plan.venue.name}</span>}
       </p>
     </div>
+  );
+}
+
+/** On a narrow screen, the top bar has no link to the events. */
+function BackLink() {
+  return (
+    <a class={styles['back']} href="/" aria-label={texts.allEvents}>
+      <Icon name="left" size={20} />
+    </a>
   );
 }
 
@@ -275,7 +282,9 @@ function Skeleton({ plan, turn }: { readonly plan: Loaded<SeatingPlan>; readonly
     <div class={styles['page']}>
       <TopBar />
       <main aria-busy={!lacksMap && !lacksTurn}>
-        <div class={styles['title']} />
+        <div class={styles['title']}>
+          <BackLink />
+        </div>
         <div class={styles['plan']}>
           {lacksMap && <Unreachable />}
           {lacksTurn && (
