@@ -22,6 +22,9 @@ it.each([
   ['18may2035', [1]],
   ['Jun1', [2]],
   ['18h', [0]],
+  ['May-18-2035', [1]],
+  ['May 18-19:30', [1]],
+  ['1/1', []],
   ['the ', []],
 ])('finds the events for %j', (search, found) => {
   expect(searchEvents(events, search, ({ name }) => name)).toEqual(found.map((index) => events[index]));
@@ -33,6 +36,8 @@ it.each([
   ['2026-27', 'Season 2026/27', 'Season 2026, 27 May'],
   ['2026/202', 'Season 2026/2027', 'Season 2025/2026'],
   ['1-2', 'Sonatas 1-2-3', 'Sonatas 1-23'],
+  ['parts 1/2', 'Parts 1 & 2', 'Parts 1 & 3'],
+  ['20.000', '20,000 Leagues', '120,000 Leagues'],
   ['2:22', '2:22 AM', '12:22 AM'],
   ['2:22am', '2:22 AM', '2:22 PM'],
 ])('finds the numbers %j in %j, and not in %j', (search, name, other) => {

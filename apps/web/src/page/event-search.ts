@@ -7,6 +7,11 @@ import { canMean, respell, TYPED_DATE } from './typed-dates.ts';
 export const MIN_SEARCHED_EVENTS = 11;
 export const EVENTS_PER_PAGE = 50;
 
+/** Dashes, slashes and dots stand for each other. */
+const SEPARATOR = ' ?[\\p{Pd}/.] ?';
+/** Lets `1-2` find `Parts 1 & 2`, and `18/2035` find `18 May 2035`. */
+const ANY_SEPARATOR = '\\D+';
+
 export const searchTexts = {
   label: 'Find an event by name or date',
   more: 'Show more events',
@@ -25,17 +30,18 @@ export function searchEvents<Event extends Partial<Performance>>(
   textOf: (event: Event) => string,
 ): readonly Event[] {
   const plain = search.normalize('NFKC').toLowerCase();
-  const found = matching(events, plain, textOf);
+  const found = matching(events, plain, textOf, SEPARATOR);
   // The words as typed come first, because `the` and `1 2` can be parts of a name.
-  return found.length > 0 ? found : matching(events, respell(plain), textOf);
+  return found.length > 0 ? found : matching(events, respell(plain), textOf, ANY_SEPARATOR);
 }
 
 function matching<Event extends Partial<Performance>>(
   events: readonly Event[],
   plain: string,
   textOf: (event: Event) => string,
+  separator: string,
 ): readonly Event[] {
-  const dates = (plain.match(TYPED_DATE) ?? []).map((typed) => ({ typed, inText: patternOf(typed) }));
+  const dates = (plain.match(TYPED_DATE) ?? []).map((typed) => ({ typed, inText: patternOf(typed, separator) }));
   const wanted = wordsOf(plain.replaceAll(TYPED_DATE, ' ')).map((word) => (/^\d\d?$/.test(word) ? ` ${word} ` : word));
   if (wanted.length + dates.length === 0) return events;
   return events.filter((event) => {
@@ -50,9 +56,9 @@ interface TypedDate {
   readonly inText: RegExp;
 }
 
-/** Dashes, slashes and dots stand for each other. The last number may be incomplete if it has three digits or more. */
-function patternOf(typed: string): RegExp {
-  const numbers = typed.replaceAll(/[-/.]/g, ' ?[\\p{Pd}/.] ?').replace(/(\d) ?([ap])/, '$1 ?$2');
+/** The last number may be incomplete if it has three digits or more. */
+function patternOf(typed: string, separator: string): RegExp {
+  const numbers = typed.replaceAll(/[-/.]/g, separator).replace(/(\d) ?([ap])/, '$1 ?$2');
   return new RegExp(`(^|\\D)0?${numbers}${/\d{3}$/.test(typed) ? '' : '(?!\\d)'}`, 'u');
 }
 
