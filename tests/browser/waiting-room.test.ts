@@ -31,6 +31,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   const loge = { ...box, eventId: 'loge', name: 'Loge </script> & <b>$&' };
   const stall = { ...box, eventId: 'stall' };
   const moved = { ...box, eventId: 'moved' };
+  const others = ['tabs', 'renamed', 'changed'].map((eventId) => ({ ...box, eventId }));
   let stack: SaleStack;
   let api: BookingApi;
   useBrowser();
@@ -39,7 +40,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     stack = await SaleStack.start({
       seatMap: true,
       durable: false,
-      events: [box, loge, stall, moved, { ...box, eventId: 'tabs' }, { ...box, eventId: 'renamed' }, club.event],
+      events: [box, loge, stall, moved, ...others, club.event],
       appEnvironment,
     });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
@@ -167,6 +168,37 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     expect(await page.getByLabel('Card').inputValue()).toBe('tok_declined');
     await pay(page, 'tok_ok');
     await confirmation(page).waitFor();
+  });
+
+  it('notices a lost hold after a change of the event, and puts a new start on the ticket', async () => {
+    await api.place('DELETE', await openQueue('changed'), 'changed');
+    const url = stack.endpoints.bookingApiUrl;
+    const page = await openPage(`${url}/hall/changed`);
+    const move = async (year: number) => {
+      await stack.rows(`UPDATE events SET starts_at = $1 WHERE id = 'changed'`, [`${year}-06-20T12:00Z`]);
+      await page.getByText(`June ${year}`).first().waitFor();
+    };
+    await chooseSeats(page, 'A-1-1');
+    await move(2300);
+    await page.request.put(`${url}/events/changed/basket`, { data: { seats: [] } });
+    await page.getByRole('button', { name: /^Hold .* again/ }).click();
+    await heldFor(page).waitFor();
+
+    // The first response arrives after the move, and before the response to the repeated request.
+    const delayed: (() => Promise<void>)[] = [];
+    await page.route('**/events/*/reservations', async (route) => {
+      const response = await route.fetch();
+      delayed.push(() => route.fulfill({ response }));
+    });
+    await pay(page);
+    await expect.poll(() => delayed.length).toBe(1);
+    await move(2301);
+    await expect.poll(() => delayed.length).toBe(2);
+    await delayed[0]?.();
+    await page.getByRole('link', { name: 'My tickets (1)' }).waitFor();
+    await delayed[1]?.();
+    await confirmation(page).waitFor();
+    await expect.poll(() => page.title()).toContain('20 Jun 2301');
   });
 
   describe('behind a buyer who takes their time', () => {

@@ -80,7 +80,6 @@ interface HallModels {
 
 function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const navigation = useRef(useLocation());
-  const isOpen = useRef(false);
   const { view: requestedView = isNarrow.peek() ? 'list' : 'map' } = navigation.current.query;
   const view = useSignal<HallView>(requestedView === 'list' ? 'list' : 'map');
   const previous = useRef<HallModels | null>(null);
@@ -89,7 +88,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     const onPlaceRequired = () => openWaitingPage(plan.eventId);
     const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
     const onAccepted = (token: string) => {
-      if (!isOpen.current) return;
+      // The visitor has left, or the payment of a newer revision has taken over the attempt.
+      if (payment.isClosed) return;
       keepPlanOfOrder(token, plan);
       navigation.current.route(`/tickets/${token}`);
     };
@@ -116,7 +116,6 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const focusedSeat = useKeptFocus(hall.layout);
   // Before the next paint, because a payment that is in flight during a change must not get its button back.
   useLayoutEffect(() => {
-    isOpen.current = true;
     hall.open();
     payment.resume();
     basket.restore(isKnownBuyer());
@@ -125,7 +124,6 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
       if (!isPaying && isKnownBuyer()) void refreshTickets();
     });
     return () => {
-      isOpen.current = false;
       stopCounting();
       hall.close();
       payment.close();

@@ -430,7 +430,8 @@ export class Basket {
 
 /** Calls `listener` when the seat map stops showing one of the visitor's seats as held. Returns a function that stops. */
 function onSeatLost(hall: Hall, listener: () => void): () => void {
-  const held = new Set<number>();
+  // After a change of the event, the hall already has the states of the previous revision.
+  const held = new Set([...hall.yours.peek()].filter((seat) => hall.stateOf(seat) === 'h'));
   return hall.onSeatsChanged((seats) => {
     for (const seat of seats) {
       const isYours = hall.lookOf(seat) === 'yours';
