@@ -14,6 +14,12 @@ function shortenPauses(): void {
   Reflect.set(window, 'setTimeout', (run: () => void, ms = 0) => original(run, ms / 50));
 }
 
+/** Runs in the page. */
+function lengthenPauses(): void {
+  const original = window.setTimeout.bind(window);
+  Reflect.set(window, 'setTimeout', (run: () => void, ms = 0) => original(run, ms >= 1000 ? 100 * ms : ms));
+}
+
 /** Returns a page, and the addresses of the documents that it requests from now on. */
 async function openBlankPage(): Promise<readonly [Page, readonly string[]]> {
   const page = await openPage('about:blank', {}, shortenPauses);
@@ -86,6 +92,21 @@ describe('a visitor', { tags: 'chromium' }, () => {
       .waitFor();
     await page.getByRole('button', { name: 'Cancel and refund €95' }).click();
     await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
+  });
+
+  it('sees the card of a ticket together with its codes, so that they do not jump', async () => {
+    const page = await openPage((await startShop()).url);
+    await chooseSeats(page, 'A-4-18');
+    await pay(page);
+    await confirmation(page).waitFor();
+    await page.addInitScript(lengthenPauses);
+    const request = Promise.withResolvers<Route>();
+    await page.route('**/halls/*', request.resolve, { times: 1 });
+    await page.reload();
+    const plan = await request.promise;
+    expect(await page.locator('main').innerText()).toBe('Waiting for the ticket …');
+    await plan.continue();
+    await confirmation(page).waitFor();
   });
 
   it('gets back to the events on a phone while the seat map is down', async () => {

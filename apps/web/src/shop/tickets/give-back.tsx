@@ -1,9 +1,10 @@
 import type { ReservationStatus } from '@seatlog/contracts';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { CancelDialog } from './cancel-dialog.tsx';
 import { hasEnded, type Order } from './order.ts';
 import styles from './refunds.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
+import { useIsSlow } from './use-is-slow.ts';
 
 const SLOW_MS = 3000;
 
@@ -25,12 +26,7 @@ export function GiveBack({ order, status, performance, placeOf, card, onAccepted
     .map(({ seatId, price }) => ({ seatId, place: placeOf(seatId), amount: price.amount }));
   const cancellation = order.cancellation.value;
   const isBusy = cancellation !== null;
-  const [isSlow, setSlow] = useState(false);
-  useEffect(() => {
-    setSlow(false);
-    const timer = setTimeout(() => setSlow(isBusy), SLOW_MS);
-    return () => clearTimeout(timer);
-  }, [isBusy]);
+  const isSlow = useIsSlow(isBusy, SLOW_MS);
   const button = (kind: 'all' | 'some', text: string) => (
     <button type="button" class="button" aria-disabled={isBusy} onClick={() => setAsking(isBusy ? null : kind)}>
       {text}

@@ -30,7 +30,7 @@ export function TicketPage({ params }: { readonly params?: Readonly<Record<strin
 function TicketOrder({ token }: { readonly token: string }) {
   const order = useMemo(() => new Order(token), [token]);
   const status = order.status.value;
-  const { event, plan } = useTicketEvent(token, status?.eventId);
+  const { event, plan, isLoading } = useTicketEvent(token, status?.eventId);
   useEffect(() => {
     void order.follow();
     return () => order.close();
@@ -48,9 +48,11 @@ function TicketOrder({ token }: { readonly token: string }) {
             {texts.unavailable}
           </p>
         )}
-        {status === null && plan === null && !order.hasFailed.value && <p>{texts.loading}</p>}
+        {isLoading && !order.hasFailed.value && <p>{texts.loading}</p>}
         {status === null && plan !== null && <h1 data-status="PENDING">{texts.recording}</h1>}
-        {status !== null && <TicketView token={token} order={order} status={status} event={event} plan={plan} />}
+        {status !== null && !isLoading && (
+          <TicketView token={token} order={order} status={status} event={event} plan={plan} />
+        )}
       </main>
       {plan !== null && <GhostBar plan={plan} />}
     </div>
