@@ -187,6 +187,7 @@ describe('the checkout', { tags: 'chromium' }, () => {
     for (const [status, code, text] of [
       [400, 'VALIDATION', 'Please check your details'],
       [401, 'SESSION_REQUIRED', 'Please allow cookies'],
+      [409, 'SALE_ENDED', 'The sale has ended'],
       [402, 'PAYMENT_DECLINED', 'Your card was declined'],
     ] as const) {
       const json = new BookingError(status, code).problem;
@@ -197,6 +198,27 @@ describe('the checkout', { tags: 'chromium' }, () => {
       expect(await page.getByText("We can't tell whether your order went through.").count()).toBe(1);
       expect(await page.getByText("You haven't been charged").count()).toBe(0);
     }
+  });
+
+  it('W8: has no doubt about an order that was only refused before a reload', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    const busy = { status: 503, headers: { 'retry-after': '30' }, json: new BookingError(503, 'OVERLOADED').problem };
+    await page.route('**/events/*/reservations', (route) => route.fulfill(busy));
+    await pay(page);
+    await page.getByText("It's very busy right now.").waitFor();
+    await page.unrouteAll();
+    shop.addFault({ ...reservations, effect: new BookingError(409, 'SALE_ENDED') });
+    await page.reload();
+    await page.getByText("The sale has ended. You haven't been charged.").waitFor();
+  });
+
+  it('W8: says that the sale has ended beside the doubt about an order', async () => {
+    const shop = await startShop({ plans: [{ ...galaPlan, saleEndsAt: '2020-01-01T00:00:00Z' }] });
+    const page = await openPage(shop.url, {}, () => sessionStorage.setItem('seatlog.doubt.spring-gala', 'true'));
+    const basket = page.getByRole('region', { name: 'Your basket' });
+    await expect.poll(() => basket.innerText(), poll).toMatch(/sale has ended[^]*can't tell whether/);
   });
 
   it('W8: keeps the doubt about an order after a reload and a visit to the bank, until it gets a ticket', async () => {

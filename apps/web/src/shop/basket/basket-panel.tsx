@@ -40,10 +40,11 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const secondsLeft = isWaiting && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
   const isInDoubt = hasDoubt(hall.plan.eventId);
-  const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !isInDoubt;
+  const isOnSale = sale.value.type === 'open';
+  // A doubt replaces the hint to choose seats, but not the reason why none are on sale.
+  const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !(isInDoubt && isOnSale);
   const shortage = useMemo(() => computed(() => texts.shortage(hall.counts.value)), [hall]);
   const isOpen = useSheet(region, seats.length > 0, isWaiting);
-  const isOnSale = sale.value.type === 'open';
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
     if (notice !== null && document.activeElement === document.body) hasFocusLeft.current = true;

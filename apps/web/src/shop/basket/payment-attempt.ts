@@ -11,8 +11,8 @@ import { randomHex } from '../random.ts';
 import { storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { setDoubt } from './doubt.tsx';
-import { classifyFailure, hasEndedAttempt, needsRemedy, provesUnpaid } from './payment-outcome.ts';
-import type { Attempt, Payment } from './payment.ts';
+import { classifyFailure, hasEndedAttempt, isTrueEitherWay, provesUnpaid } from './payment-outcome.ts';
+import type { Attempt, Payment, SavedAttempt } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
 import { tabStorage } from '../../page/storage.ts';
 
@@ -88,7 +88,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       const request = { ...attempt.request, payment: { method: 'card', cardToken } } as const;
       attempt = { key: randomHex(16), request, isUnknown: false };
     }
-    tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
+    tabStorage.setItem(payment.storageKey, JSON.stringify({ ...attempt, isPausing: true } satisfies SavedAttempt));
     payment.state.value = {
       type: 'waiting',
       failure: waitsForBank ? 'bank' : failure,
@@ -108,7 +108,7 @@ function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
   tabStorage.removeItem(payment.storageKey);
   const isInDoubt = wasUnknown && !provesUnpaid(problem);
   if (isInDoubt) setDoubt(layout.plan.eventId, true);
-  const isShownInBasket = (isInDoubt && !needsRemedy(problem)) || problem?.code === 'SEAT_TAKEN';
+  const isShownInBasket = (isInDoubt && !isTrueEitherWay(problem)) || problem?.code === 'SEAT_TAKEN';
   payment.state.value = { type: 'ready', problem: isShownInBasket ? null : problem };
   basket.setPrices(problem?.prices ?? []);
   basket.unlock();

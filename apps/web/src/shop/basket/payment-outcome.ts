@@ -38,9 +38,9 @@ export function provesUnpaid(problem: Failure['problem']): boolean {
   return problem?.code === 'PAYMENT_DECLINED' || problem?.holder === 'card' || hasEndedAttempt(problem);
 }
 
-/** Returns whether the buyer must correct something, whatever has become of the attempt's other requests. */
-export function needsRemedy(problem: Failure['problem']): boolean {
-  return problem?.code === 'VALIDATION' || problem?.code === 'SESSION_REQUIRED';
+/** Returns whether the text of a refusal is right, whatever has become of the attempt's other requests. */
+export function isTrueEitherWay(problem: Failure['problem']): boolean {
+  return ['VALIDATION', 'SESSION_REQUIRED', 'SALE_NOT_STARTED', 'SALE_ENDED'].includes(problem?.code ?? '');
 }
 
 /** `wasUnknown` and `retries` describe the attempt before this failure. */

@@ -22,6 +22,11 @@ export interface Attempt {
   readonly waitsForBank?: boolean;
 }
 
+export interface SavedAttempt extends Attempt {
+  /** True between two requests, when no response can be lost. */
+  readonly isPausing?: boolean;
+}
+
 export interface PaymentOptions {
   readonly layout: HallLayout;
   readonly basket: Basket;
@@ -46,12 +51,13 @@ export class Payment {
 
   /** Continues an attempt from before a reload. */
   resume(): void {
-    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as Attempt | null;
+    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as SavedAttempt | null;
     if (saved === null) return;
-    // The response to the last request was lost with the page.
+    const { isPausing = false, ...attempt } = saved;
     this.state.value = { type: 'waiting', failure: saved.waitsForBank === true ? 'bank' : 'unknown', retryAfterMs: 0 };
     this.options.basket.lock();
-    void sendAttempt(this, { ...saved, isUnknown: true }, async () => null);
+    // The response to a request in flight was lost with the page.
+    void sendAttempt(this, { ...attempt, isUnknown: attempt.isUnknown || !isPausing }, async () => null);
   }
 
   /** Stops repeating requests because the visitor has left the page. Another instance can resume the attempt. */
