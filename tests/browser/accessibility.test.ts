@@ -72,6 +72,16 @@ describe('accessibility', { tags: 'chromium' }, () => {
     },
   );
 
+  it('W3: closes the basket of an enlarged page when the focus returns from the address bar', async () => {
+    const page = await openPage((await startShop()).url, { viewport: { width: 683, height: 325 } });
+    await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).press('Space');
+    await page.getByRole('button', { name: 'Pay', exact: true }).click();
+    await page.getByRole('button', { name: 'Pay €95' }).focus();
+    await page.locator(':focus').blur();
+    await page.getByRole('link', { name: 'My tickets' }).focus();
+    await expect.poll(() => page.locator(':focus').evaluate(isInSight)).toBe(true);
+  });
+
   it('W3: follows the focus through a map that is higher than the screen', async () => {
     const shop = await startShop();
     const viewport = { width: 480, height: 235 };

@@ -64,10 +64,6 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
       class={styles['panel']}
       data-open={isOpen.value || seats.length === 0}
       data-empty={isEmpty && isOnSale}
-      onFocusOut={({ relatedTarget }) => {
-        const isBehind = relatedTarget instanceof Element && relatedTarget.closest('main') !== null;
-        if (isBehind && !isWaiting && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
-      }}
       onClick={(event) => {
         if ((event.target as HTMLElement).closest('[data-leaves]') !== null) hasFocusLeft.current = true;
       }}
@@ -154,6 +150,14 @@ function useSheet(region: RefObject<HTMLElement | null>, hasSeats: boolean, isWa
     if (isWaiting) isOpen.value = true;
     else if (!hasSeats && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
   }, [isWaiting, hasSeats, isOpen]);
+  useEffect(() => {
+    const uncover = ({ target }: FocusEvent): void => {
+      const isBehind = (target as Element).closest('aside, dialog') === null;
+      if (isBehind && !isWaiting && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
+    };
+    document.addEventListener('focusin', uncover);
+    return () => document.removeEventListener('focusin', uncover);
+  }, [isWaiting, isOpen]);
   useSignalEffect(() => {
     if (!isBasketWanted.value) return;
     isBasketWanted.value = false;
