@@ -41,6 +41,8 @@ if (!(await built) || !redis || !(await runSteps([bundle]))) {
   setPriority(constants.priority.PRIORITY_LOW);
   // The linter checks types in one thread per processor, and the threads repeat each other's work.
   process.env['GOMAXPROCS'] = '1';
+  // The linter and tsc keep most of what they allocate, so frequent garbage collections cost time and free little.
+  process.env['GOGC'] = '300';
   // They are silent if they pass, so that the last line of the run counts the tests.
   const haveChecksPassed = isRest || (await runSteps(staticChecks, { onlyFailures: true }));
   process.exitCode = await tests;
