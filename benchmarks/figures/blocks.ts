@@ -42,7 +42,7 @@ export function writePages(results: Results): void {
 
 export function headline({ sale, crowd, kafka, compose }: Results): string {
   const soldOut = (result: Result | undefined): string =>
-    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold after ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none is sold twice.`;
+    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold after ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none is sold twice.${describeMisses(result)}`;
   const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
   // A Kafka that is still compiling its code would flatter Seatlog.
   const isKafkaWarm = kafka?.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
@@ -66,6 +66,15 @@ export function headline({ sale, crowd, kafka, compose }: Results): string {
   ]);
 }
 
+function describeMisses(sale: Result | undefined): string {
+  const misses = countMisses(sale);
+  return misses === 0 ? '' : ` ${misses} of the runs missed a [threshold](docs/performance.md#a-whole-sale).`;
+}
+
+function countMisses(sale: Result | undefined): number {
+  return sale?.runs.filter((run) => run['missedThreshold'] === 1).length ?? 0;
+}
+
 function saleBlock(sale: Result): string {
   const row = (label: string, name: string, format?: Format): Row => [label, figure(sale, name, format)];
   return withMethod(sale, [
@@ -78,6 +87,7 @@ function saleBlock(sale: Result): string {
     row('p99 of a place in the queue, s', 'placeP99Ms', seconds),
     row('p99 from Pay to the ticket, s', 'payToTicketP99Ms', seconds),
     row('fans who saw an error', 'errorFans'),
+    ['runs that missed a threshold', String(countMisses(sale))],
   ]);
 }
 

@@ -2,7 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { repositoryRoot } from '@seatlog/local-stack';
 
-/** Returns the standard output. No argument of the command may contain a space. A missed threshold is a failure. */
+/** The exit code of a load test whose checks have passed, but which has missed a threshold. */
+const MISSED_THRESHOLD = 99;
+
+/**
+ * Returns the standard output. No argument of the command may contain a space. A run that misses a threshold counts,
+ * because a median without the slow runs would flatter the shop.
+ */
 export function execute(command: string): string {
   const [program = '', ...args] = command.replace(/^seatlog /, 'node apps/cli/bin/seatlog.mjs ').split(' ');
   const { status, stdout, error } = spawnSync(program === 'node' ? process.execPath : program, args, {
@@ -11,7 +17,7 @@ export function execute(command: string): string {
     maxBuffer: Infinity,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0) throw new Error(`${command}\n${error?.message ?? stdout}`);
+  if (status !== 0 && status !== MISSED_THRESHOLD) throw new Error(`${command}\n${error?.message ?? stdout}`);
   return stdout.trimEnd();
 }
 

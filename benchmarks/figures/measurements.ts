@@ -29,11 +29,11 @@ interface Options {
 
 interface Measurement {
   readonly command: string;
-  /** Yields each run as soon as it has ended. Throws if an audit finds anything, or if a threshold is missed. */
+  /** Yields each run as soon as it has ended. Throws if an audit finds anything. */
   readonly run: (count: number) => Iterable<Run>;
 }
 
-type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'>;
+type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'> & { readonly ok: boolean };
 
 interface KafkaRow {
   readonly pairs: readonly (readonly [own: Round, peer: Round])[];
@@ -143,10 +143,10 @@ function fanOptions(fans: number, { isSmall, mix }: Options): string {
 }
 
 function rehearse(command: string, seats: number): Run {
-  const { counts, figures, check } = reportOf(command) as LoadReport;
+  const { counts, figures, check, ok } = reportOf(command) as LoadReport;
   if (check !== 'full') throw new Error('The stores were not audited');
   if (figures['allTakenMs'] === undefined) throw new Error('The fans did not take every seat');
-  return { ...figures, fans: counts.offered, seats };
+  return { ...figures, fans: counts.offered, seats, missedThreshold: Number(!ok) };
 }
 
 function* repeat(count: number, measure: (number: number) => Run): Iterable<Run> {
