@@ -43,7 +43,10 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const isOnSale = sale.value.type === 'open';
   // A doubt replaces the hint to choose seats, but not the reason why none are on sale.
   const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !(isInDoubt && isOnSale);
-  const shortage = useMemo(() => computed(() => texts.shortage(hall.counts.value)), [hall]);
+  const hint = useMemo(
+    () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hasHolds, basket.maxSeats)),
+    [hall, hasHolds, basket],
+  );
   const isOpen = useSheet(region, seats.length > 0, isWaiting);
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
@@ -95,11 +98,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           )}
         </header>
         {secondsLeft !== null && <TimeBar share={secondsLeft / basket.timer.totalSeconds.value} />}
-        {isEmpty && (
-          <p class={styles['hint']}>
-            {isOnSale ? (shortage.value ?? texts.hint(hasHolds, basket.maxSeats)) : texts.notOnSale(sale.value)}
-          </p>
-        )}
+        {isEmpty && <p class={styles['hint']}>{isOnSale ? hint.value : texts.notOnSale(sale.value)}</p>}
         <ul>
           {seats.map((seat) => (
             <li key={layout.seatIdOf(seat)}>
