@@ -4,9 +4,9 @@ import { OLDEST_BROWSERS } from './browser-support/oldest-browsers.ts';
 
 export default defineConfig({
   base: '/',
-  // By default, each name also has the number of its line, which compresses badly.
+  // The names of a file have a common prefix and no line numbers, so that they compress well.
   css: {
-    modules: { generateScopedName: (name, _file, css) => `_${name}_${hash('sha256', css, 'base64url').slice(0, 5)}` },
+    modules: { generateScopedName: (name, _file, css) => `_${hash('sha256', css, 'base64url').slice(0, 5)}_${name}` },
   },
   build: {
     target: Object.entries(OLDEST_BROWSERS).map(([browser, version]) => `${browser.replace('safari_', '')}${version}`),
