@@ -4,7 +4,7 @@ import { configurationSchemas, searchSources, sources } from './programs.ts';
 
 const NAME = /^[A-Z][A-Z0-9_]+$/;
 /** Variables of the operating system, of tools and of tests. */
-const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|MUTATION_\w+|NODE_\w+|GOMAXPROCS)$/;
+const FOREIGN = /^(PATH|HOME|INIT_CWD|TMPDIR|XDG_\w+|VITEST\w*|MUTATION_\w+|NODE_\w+|GOMAXPROCS|GOGC)$/;
 const DIRECT = 'direct ';
 
 function variablesReadBy(read: (environment: Record<string, string>) => unknown, values = {}): string[] {
