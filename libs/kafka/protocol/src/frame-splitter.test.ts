@@ -25,7 +25,7 @@ function feed(splitter: FrameSplitter, bytes: Uint8Array, readSizes: readonly nu
 }
 
 const smallPayload = fc.uint8Array({ maxLength: 60, size: 'max' });
-const largePayload = fc.nat(70_000).map((length) => Uint8Array.from({ length }, (_, at) => (at * 31 + length) & 0xff));
+const largePayload = fc.nat(70_000).map((length) => new Uint8Array(length).map((_, at) => (at * 31 + length) & 0xff));
 const readSizes = (max: number) =>
   fc.array(fc.integer({ min: Math.ceil(max / 100), max }), { minLength: 1, maxLength: 8 });
 const streams = fc.oneof(

@@ -45,7 +45,7 @@ export class Purchases {
   measure(): void {
     if (this.#durations.length < SAMPLES.min) return;
     const now = this.clock.elapsedMs;
-    const ms = this.#durations.toSorted((a, b) => a - b)[Math.floor(this.#durations.length * SAMPLES.share)] ?? 0;
+    const ms = new Float64Array(this.#durations).sort()[Math.floor(this.#durations.length * SAMPLES.share)] ?? 0;
     const due = countUntil(this.#entries, now - ms);
     const isTypical = now - (this.#entries[0] ?? now) >= 1.5 * ms && this.#orders.length >= due / 2;
     this.shoppingMs = isTypical ? ms : null;
