@@ -330,6 +330,11 @@ export class Fetcher {
       return;
     }
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      if (this.#awaitsNewerLeader(reader)) {
+        this.#backOff(reader, 'OFFSET_OUT_OF_RANGE');
+        this.#cluster.requestRefresh();
+        return;
+      }
       if (this.#settings.autoOffsetReset === 'none') {
         const summary = `offset ${reader.fetchOffset} of ${reader.topic}-${reader.partition} is out of range`;
         this.#listener.onError(brokerError(errorCode, { summary }));
@@ -350,6 +355,19 @@ export class Fetcher {
     this.#listener.onError(
       brokerError(errorCode, { summary: `${reader.topic}-${reader.partition} cannot be fetched` }),
     );
+  }
+
+  /**
+   * A committed offset can come from a newer leader than the one that this client knows. The former leader lacks those
+   * records, so its error is no reason for a reset. The wait is limited, because a cluster that has lost data may never
+   * reach that epoch again.
+   */
+  #awaitsNewerLeader(reader: PartitionReader): boolean {
+    const { metadata, settings } = this.#cluster;
+    const epoch = metadata.topic(reader.topic)?.partitions[reader.partition]?.leaderEpoch ?? -1;
+    if (epoch < 0 || epoch >= reader.fetchedEpoch) return false;
+    reader.aheadOfLeaderSince ??= this.#now();
+    return this.#now() - reader.aheadOfLeaderSince < settings.requestTimeoutMs;
   }
 
   #onCorruption(reader: PartitionReader, detail: string): void {

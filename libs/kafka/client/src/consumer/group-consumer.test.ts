@@ -22,6 +22,40 @@ describe('consumer in a group', () => {
     expect(cluster.group.offsets.get('t-0')).toBe(10);
   });
 
+  /** The group has committed offset 5, which it has read from a leader that this consumer's broker does not know yet. */
+  function behindNewerLeader(autoOffsetReset: 'earliest' | 'latest' | 'none') {
+    const harness = createHarness({ brokerCount: 3 });
+    const partitions = [{ partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: 1, metadata: '', errorCode: 0 }];
+    harness.cluster.respond(apis.offsetFetch, { groups: [{ groupId: 'g', topics: [{ name: 't', partitions }] }] });
+    return {
+      ...harness,
+      start: () =>
+        harness.client
+          .consumer({ ...MEMBER, autoOffsetReset })
+          .batches()
+          .next(),
+    };
+  }
+
+  it.each(['earliest', 'latest', 'none'] as const)(
+    'keeps a committed offset that only a former leader calls out of range, with autoOffsetReset %s',
+    async (autoOffsetReset) => {
+      const { mockTime, cluster, write, start } = behindNewerLeader(autoOffsetReset);
+      await write(numbered(0, 2));
+      const first = start();
+      await mockTime.advance(5000);
+      cluster.partition('t', 0).moveTo(2);
+      await write(numbered(2, 8));
+      expect((await mockTime.until(first)).value?.firstOffset).toBe(5);
+    },
+  );
+
+  it('resets that offset if the newer leader never appears, as after a loss of data', async () => {
+    const { mockTime, write, start } = behindNewerLeader('earliest');
+    await write(numbered(0, 2));
+    expect((await mockTime.until(start(), 35_000)).value?.firstOffset).toBe(0);
+  });
+
   it('commits with its member id and generation, so that the coordinator can fence it', async () => {
     const { mockTime, cluster, client, write } = createHarness();
     await write(numbered(0, 1));

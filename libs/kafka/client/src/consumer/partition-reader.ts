@@ -93,6 +93,8 @@ export class PartitionReader {
   channel: ReaderChannel | null = null;
   /** Leader epoch against which the position was last validated. */
   validatedEpoch = -1;
+  /** Monotonic time since which a leader that is older than the position has called it out of range; otherwise null. */
+  aheadOfLeaderSince: number | null = null;
   /** Monotonic time before which the partition is not fetched, in milliseconds. */
   nextFetchAt = 0;
   /** Replica in the consumer's rack to which the leader redirected it; null to read from the leader. */
@@ -174,6 +176,7 @@ export class PartitionReader {
     this.#bufferedBytes = 0;
     this.#seekCount += 1;
     this.channel?.release(this);
+    this.aheadOfLeaderSince = null;
     if (start.type !== 'offset') {
       this.#start = start;
       return;
@@ -192,6 +195,7 @@ export class PartitionReader {
    */
   addResponse(fetched: FetchedPartition, maxFetchBytes: number): 'taken' | 'too-large' | 'corrupt' {
     this.#highWatermark = fetched.highWatermark;
+    this.aheadOfLeaderSince = null;
     const bytes = fetched.records;
     if (bytes === null || bytes.length === 0) return 'taken';
     const extent = extentOf(bytes, this.#fetchOffset);
