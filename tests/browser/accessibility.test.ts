@@ -1,6 +1,6 @@
 // @module-tag long
 import { BookingError, createPlan, galaPlan } from '@seatlog/web/testing';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { expectAccessible } from './axe.ts';
 import { openPage, startShop, useBrowser } from './browser.ts';
@@ -17,6 +17,12 @@ async function chooseSeatAndLeave(page: Page, label: string): Promise<void> {
 function isInSight(element: Element): boolean {
   const { x, y, width, height } = element.getBoundingClientRect();
   return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+}
+
+/** Waits for the end of a movement first, in which the element may only pass through the screen. */
+async function restsInSight(locator: Locator): Promise<boolean> {
+  await (await locator.elementHandle())?.waitForElementState('stable');
+  return locator.evaluate(isInSight);
 }
 
 describe('accessibility', { tags: 'chromium' }, () => {
@@ -94,6 +100,25 @@ describe('accessibility', { tags: 'chromium' }, () => {
       await expect.poll(() => seat.evaluate(isInSight)).toBe(true);
     }
   });
+
+  it.each(['reduce', 'no-preference'] as const)(
+    'W3: follows the focus into each section and out of it on an enlarged page, with reduced motion set to %s',
+    async (reducedMotion) => {
+      const shop = await startShop();
+      const viewport = { width: 341, height: 162 };
+      const page = await openPage(`${shop.url}/hall/spring-gala?view=map`, { viewport, reducedMotion });
+      for (const index of galaPlan.sections.keys()) {
+        const section = page.locator(`[data-section="${index}"]`);
+        const seat = page.locator('[role=gridcell]:focus');
+        await section.press('Enter');
+        await expect.poll(() => restsInSight(seat)).toBe(true);
+        await page.keyboard.press('Space');
+        await page.getByRole('button', { name: 'Pay', exact: true }).waitFor();
+        await page.keyboard.press('Escape');
+        await expect.poll(() => restsInSight(section)).toBe(true);
+      }
+    },
+  );
 
   it('W8: brings the result of a payment onto the screen at a zoom of 400 percent', async () => {
     const shop = await startShop();

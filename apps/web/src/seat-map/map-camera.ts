@@ -3,7 +3,7 @@ import { signal, type ReadonlySignal } from '@preact/signals';
 import { type Bounds, type HallLayout, type Position, SEAT_PITCH } from '@seatlog/seating-plans';
 import { blendViews, clampView, fitBounds, visibleBounds, zoomAt, type MapView, type Size } from './map-view.ts';
 
-const DURATION_MS = 240;
+export const DURATION_MS = 240;
 /** Distance between the seats of an open section, in pixels. */
 const OPEN_PITCH = 32;
 /** Largest scale at which the whole hall is shown. */

@@ -6,6 +6,7 @@ import { useComputed, type Signal } from '@preact/signals';
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { HallLayout, LayoutRow, LayoutSection } from '@seatlog/seating-plans';
+import { scrollToFocus } from './follow-focus.ts';
 import type { Hall } from './hall.ts';
 import type { MapCamera } from './map-camera.ts';
 import { visibleBounds } from './map-view.ts';
@@ -89,11 +90,6 @@ export function SeatGrid(props: SeatGridProps) {
       ))}
     </div>
   );
-}
-
-/** On an enlarged page, the map is higher than the screen, and the basket covers a part of it. */
-function scrollToFocus(): void {
-  document.activeElement?.scrollIntoView({ block: 'nearest' });
 }
 
 interface SeatRowProps extends Pick<SeatGridProps, 'hall' | 'layout' | 'activeSeat'> {

@@ -3,6 +3,7 @@ import { effect, useSignal, type Signal } from '@preact/signals';
 import { HallLayout, type LayoutSection, SEAT_PITCH } from '@seatlog/seating-plans';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { focusStandingRoom } from '../shop/standing-room.tsx';
+import { followFocus } from './follow-focus.ts';
 import type { Hall } from './hall.ts';
 import { MapCamera } from './map-camera.ts';
 import { followHeadings, showMap } from './map-canvases.ts';
@@ -61,6 +62,7 @@ export function SeatMap({ hall, openSection, isNarrow, focusedSeat, onToggle, on
         camera.approach(layout.positionOf(seat), minPitch());
       }
       clickedSeat.current = null;
+      if (!isFirst) followFocus();
       isFirst = false;
     });
   }, [hall, layout, camera, openSection, activeSeat]);
