@@ -10,7 +10,13 @@ import { within, type TimeLimit } from '../time-limit.ts';
 import type { BrokerAddress } from './broker-addresses.ts';
 import { ManagedConnection, type ManagedConnectionListener } from './managed-connection.ts';
 import { MetadataCache, type TopicMetadata } from './metadata-cache.ts';
-import { MetadataRefresher, type MetadataListener, type RefresherSettings } from './metadata-refresher.ts';
+import {
+  ATTEMPT_TIMEOUT_MS,
+  MetadataRefresher,
+  requestTopics,
+  type MetadataListener,
+  type RefresherSettings,
+} from './metadata-refresher.ts';
 import { SilenceWatch } from './silence-watch.ts';
 import { TopicUsage } from './topic-usage.ts';
 
@@ -171,6 +177,24 @@ export class Cluster {
     } finally {
       stop();
     }
+  }
+
+  /**
+   * Requests these topics from every broker, because a single one may have stale metadata. The cache keeps the newest
+   * leaders. Returns whether all brokers have responded, and never rejects.
+   */
+  async refreshFromAllBrokers(names: readonly string[]): Promise<boolean> {
+    const { ports } = this.settings;
+    const limit = { deadline: ports.clock.monotonic() + ATTEMPT_TIMEOUT_MS };
+    const results = await Promise.allSettled(
+      Array.from(this.metadata.brokers.keys(), async (id) => {
+        const response = this.controlConnection(id).then((connection) => requestTopics(connection, names, false));
+        this.metadata.apply(await within(response, limit, ports, () => this.#metadataTimeout(names, null)));
+      }),
+    );
+    // The listeners learn of new leaders after an ordinary refresh.
+    this.requestRefresh();
+    return results.every(({ status }) => status === 'fulfilled');
   }
 
   close(): void {

@@ -17,7 +17,7 @@ import type { Warnings } from './warnings.ts';
  * Time limit per broker in milliseconds. After it another broker is tried, which is safe because the request only
  * reads.
  */
-const ATTEMPT_TIMEOUT_MS = 5000;
+export const ATTEMPT_TIMEOUT_MS = 5000;
 /** Maximum age of the metadata while a needed topic is missing. No broker notifies a client when the topic is created. */
 const MISSING_TOPIC_MAX_AGE_MS = 1000;
 
@@ -158,7 +158,7 @@ export class MetadataRefresher {
   }
 }
 
-function requestTopics(
+export function requestTopics(
   connection: BrokerConnection,
   names: readonly string[],
   allowAutoTopicCreation: boolean,

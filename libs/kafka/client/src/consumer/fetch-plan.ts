@@ -43,7 +43,8 @@ export function brokerFor(reader: PartitionReader, metadata: MetadataCache, now:
 
 /** Buffers about one response per partition ahead of the loop. */
 function isFetchable(reader: PartitionReader): boolean {
-  return reader.hasPosition && !reader.isPaused && !reader.isClosing && reader.bufferedBytes < reader.fetchBytes;
+  if (!reader.hasPosition || reader.aheadOfLeaderSince !== null) return false;
+  return !reader.isPaused && !reader.isClosing && reader.bufferedBytes < reader.fetchBytes;
 }
 
 /** Whether the reader has fetched everything that the partition's leader had at its last response. */

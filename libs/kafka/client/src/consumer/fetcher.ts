@@ -27,6 +27,7 @@ import type { ConsumerSettings } from './consumer-options.ts';
 import { FetchChannel, TOPIC_ID_VERSION } from './fetch-channel.ts';
 import { brokerFor, isTopicRecreated, needsValidation, planFetches } from './fetch-plan.ts';
 import { CORRUPTION_HINT } from './fetched-block.ts';
+import { OutOfRangeCheck } from './out-of-range-check.ts';
 import { partitionKey } from './partition-sets.ts';
 import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from './types.ts';
@@ -59,6 +60,7 @@ export class Fetcher {
   /** The readers that are in no channel. Paused ones are dropped until they are planned again. */
   readonly #unplanned = new Set<PartitionReader>();
   readonly #channelsByBroker = new Map<number, readonly [FetchChannel, FetchChannel]>();
+  readonly #outOfRange: OutOfRangeCheck;
   readonly #stopListening: () => void;
   #failures = 0;
   #isPumpScheduled = false;
@@ -72,6 +74,10 @@ export class Fetcher {
     this.#settings = settings;
     this.#purpose = purpose;
     this.#listener = listener;
+    this.#outOfRange = new OutOfRangeCheck(cluster, {
+      onOutOfRange: (reader) => this.#resetPosition(reader),
+      onLeaderFound: () => this.wake(),
+    });
     this.#stopListening = cluster.onMetadata(() => {
       this.isMetadataInDoubt = false;
       this.#releaseMoved();
@@ -103,6 +109,7 @@ export class Fetcher {
     reader.channel?.release(reader);
     this.#readers.delete(reader.key);
     this.#unplanned.delete(reader);
+    this.#outOfRange.remove(reader);
     this.buffered.delete(reader);
   }
 
@@ -149,6 +156,7 @@ export class Fetcher {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stopListening();
+    this.#outOfRange.clear();
     this.#cancelBackoff?.();
     const closing = Array.from(this.#channelsByBroker, ([broker, channels]) =>
       closeFetchSessions(this.#cluster, broker, channels, `${this.#purpose}-spare`),
@@ -330,18 +338,7 @@ export class Fetcher {
       return;
     }
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      if (this.#awaitsNewerLeader(reader)) {
-        this.#backOff(reader, 'OFFSET_OUT_OF_RANGE');
-        this.#cluster.requestRefresh();
-        return;
-      }
-      if (this.#settings.autoOffsetReset === 'none') {
-        const summary = `offset ${reader.fetchOffset} of ${reader.topic}-${reader.partition} is out of range`;
-        this.#listener.onError(brokerError(errorCode, { summary }));
-        return;
-      }
-      reader.seek({ type: 'reset', to: this.#settings.autoOffsetReset });
-      this.#listener.onPositionsNeeded();
+      this.#outOfRange.add(reader);
       return;
     }
     if (errorByCode(errorCode).retriable || errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
@@ -357,17 +354,14 @@ export class Fetcher {
     );
   }
 
-  /**
-   * A committed offset can come from a newer leader than the one that this client knows. The former leader lacks those
-   * records, so its error is no reason for a reset. The wait is limited, because a cluster that has lost data may never
-   * reach that epoch again.
-   */
-  #awaitsNewerLeader(reader: PartitionReader): boolean {
-    const { metadata, settings } = this.#cluster;
-    const epoch = metadata.topic(reader.topic)?.partitions[reader.partition]?.leaderEpoch ?? -1;
-    if (epoch < 0 || epoch >= reader.fetchedEpoch) return false;
-    reader.aheadOfLeaderSince ??= this.#now();
-    return this.#now() - reader.aheadOfLeaderSince < settings.requestTimeoutMs;
+  #resetPosition(reader: PartitionReader): void {
+    if (this.#settings.autoOffsetReset === 'none') {
+      const summary = `offset ${reader.fetchOffset} of ${reader.topic}-${reader.partition} is out of range`;
+      this.#listener.onError(brokerError(ErrorCode.OFFSET_OUT_OF_RANGE, { summary }));
+      return;
+    }
+    reader.seek({ type: 'reset', to: this.#settings.autoOffsetReset });
+    this.#listener.onPositionsNeeded();
   }
 
   #onCorruption(reader: PartitionReader, detail: string): void {

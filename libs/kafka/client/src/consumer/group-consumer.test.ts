@@ -42,18 +42,57 @@ describe('consumer in a group', () => {
     async (autoOffsetReset) => {
       const { mockTime, cluster, write, start } = behindNewerLeader(autoOffsetReset);
       await write(numbered(0, 2));
+      cluster.silent.add(2);
       const first = start();
-      await mockTime.advance(5000);
+      await mockTime.advance(12_000);
+      cluster.silent.clear();
       cluster.partition('t', 0).moveTo(2);
       await write(numbered(2, 8));
       expect((await mockTime.until(first)).value?.firstOffset).toBe(5);
     },
   );
 
-  it('resets that offset if the newer leader never appears, as after a loss of data', async () => {
-    const { mockTime, write, start } = behindNewerLeader('earliest');
+  it('finds the newer leader although its own broker never reports it', async () => {
+    const { mockTime, cluster, write, start } = behindNewerLeader('earliest');
+    await write(numbered(0, 8));
+    cluster.partition('t', 0).moveTo(2);
+    const inPartition = (list: string, values: object) => ({
+      alter: (response: unknown) => {
+        for (const { partitions } of (response as Record<string, { partitions: object[] }[]>)[list] ?? [])
+          for (const partition of partitions) Object.assign(partition, values);
+        return response;
+      },
+    });
+    const scripted = cluster.onRequest;
+    cluster.onRequest = (request) => {
+      if (request.brokerId !== 1) return scripted(request);
+      if (request.api === apis.metadata) return inPartition('topics', { leaderId: 1, leaderEpoch: 0 });
+      if (request.api === apis.fetch) return inPartition('responses', { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE });
+      return scripted(request);
+    };
+    expect((await mockTime.until(start(), 5000)).value?.firstOffset).toBe(5);
+  });
+
+  it.each([
+    ['earliest', 0],
+    ['latest', 2],
+  ] as const)('resets that offset to %s at once if no broker knows a newer leader', async (autoOffsetReset, offset) => {
+    const { mockTime, write, start } = behindNewerLeader(autoOffsetReset);
     await write(numbered(0, 2));
-    expect((await mockTime.until(start(), 35_000)).value?.firstOffset).toBe(0);
+    const first = start();
+    await mockTime.advance(1000);
+    await write(numbered(2, 8));
+    expect((await mockTime.until(first, 1000)).value?.firstOffset).toBe(offset);
+  });
+
+  it('resets that offset if a broker stays silent, although other records have reached it by then', async () => {
+    const { mockTime, cluster, write, start } = behindNewerLeader('earliest');
+    await write(numbered(0, 2));
+    cluster.silent.add(2);
+    const first = start();
+    await mockTime.advance(5000);
+    await write(numbered(2, 8));
+    expect((await mockTime.until(first, 35_000)).value?.firstOffset).toBe(0);
   });
 
   it('commits with its member id and generation, so that the coordinator can fence it', async () => {

@@ -93,7 +93,10 @@ export class PartitionReader {
   channel: ReaderChannel | null = null;
   /** Leader epoch against which the position was last validated. */
   validatedEpoch = -1;
-  /** Monotonic time since which a leader that is older than the position has called it out of range; otherwise null. */
+  /**
+   * Monotonic time at which a leader that is older than the position called it out of range; otherwise null. The partition
+   * is not fetched meanwhile, because that leader's log could reach the position with other records.
+   */
   aheadOfLeaderSince: number | null = null;
   /** Monotonic time before which the partition is not fetched, in milliseconds. */
   nextFetchAt = 0;
@@ -195,7 +198,6 @@ export class PartitionReader {
    */
   addResponse(fetched: FetchedPartition, maxFetchBytes: number): 'taken' | 'too-large' | 'corrupt' {
     this.#highWatermark = fetched.highWatermark;
-    this.aheadOfLeaderSince = null;
     const bytes = fetched.records;
     if (bytes === null || bytes.length === 0) return 'taken';
     const extent = extentOf(bytes, this.#fetchOffset);

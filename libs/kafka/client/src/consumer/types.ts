@@ -134,8 +134,8 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
    * Where to start if there is no committed offset or it is out of range. `none` fails the consumer instead. `latest`
    * skips the records of a new partition that were written before the consumer found it. Default `latest`.
    *
-   * A committed offset can come from a newer leader than the one that calls it out of range. The consumer then waits for
-   * the newer leader first, for `requestTimeoutMs` at most.
+   * A committed offset can come from a newer leader than the one that calls it out of range. The consumer then asks all
+   * brokers for that leader first. It waits about `requestTimeoutMs` for a broker that does not respond.
    */
   readonly autoOffsetReset?: OffsetReset;
   /**
