@@ -214,6 +214,32 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await page.getByText("The sale has ended. You haven't been charged.").waitFor();
   });
 
+  it.each(['original', 'duplicate'])('W8: doubts an order in the %s tab if the other one has paid', async (refused) => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    const [duplicated, paid] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await page.context().route('**/events/*/reservations', async (route) => {
+      const tab = route.request().frame().page() === page ? 'original' : 'duplicate';
+      if (tab === 'duplicate') duplicated.resolve();
+      await duplicated.promise;
+      if (tab !== refused) return route.continue();
+      await paid.promise;
+      await route.fulfill({ status: 409, json: new BookingError(409, 'SALE_ENDED').problem });
+    });
+    const busy = { status: 503, headers: { 'retry-after': '2' }, json: new BookingError(503, 'OVERLOADED').problem };
+    await page.route('**/events/*/reservations', (route) => route.fulfill(busy), { times: 1 });
+    await pay(page);
+    await page.getByText("It's very busy right now.").waitFor();
+    const [copy] = await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]);
+
+    const [loser, winner] = refused === 'original' ? [page, copy] : [copy, page];
+    await confirmation(winner).waitFor();
+    paid.resolve();
+    await loser.getByText("We can't tell whether your order went through.").waitFor();
+    expect(await loser.getByText("You haven't been charged").count()).toBe(0);
+  });
+
   it('W8: says that the sale has ended beside the doubt about an order', async () => {
     const shop = await startShop({ plans: [{ ...galaPlan, saleEndsAt: '2020-01-01T00:00:00Z' }] });
     const page = await openPage(shop.url, {}, () => sessionStorage.setItem('seatlog.doubt.spring-gala', 'true'));

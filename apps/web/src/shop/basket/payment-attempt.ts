@@ -12,9 +12,9 @@ import { storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { setDoubt } from './doubt.tsx';
 import { classifyFailure, hasEndedAttempt, isTrueEitherWay, provesUnpaid } from './payment-outcome.ts';
-import type { Attempt, Payment, SavedAttempt } from './payment.ts';
+import type { Attempt, Payment } from './payment.ts';
 import { notifyTabs } from './tabs.ts';
-import { tabStorage } from '../../page/storage.ts';
+import { browserStorage, tabStorage } from '../../page/storage.ts';
 
 /** Returns null if the card is incomplete. */
 type ReadToken = () => Promise<string | null>;
@@ -45,7 +45,19 @@ export async function pay(
     ...(cardToken === undefined ? {} : { payment: { method: 'card', cardToken } }),
     ...(basket.token === undefined ? {} : { basketToken: basket.token }),
   };
-  await sendAttempt(payment, { key: randomHex(16), request, isUnknown: false }, readToken);
+  await sendAttempt(
+    payment,
+    { key: randomHex(16), request, isUnknown: false, requestCount: countRequests(payment) },
+    readToken,
+  );
+}
+
+/**
+ * Returns a counter of the requests with which all tabs have ordered for this event. Only its differences matter. Its start
+ * differs for each page, so a counter that the browser has not kept matches no saved attempt.
+ */
+function countRequests({ storageKey }: Payment): number {
+  return Number(browserStorage.getItem(storageKey) ?? performance.timeOrigin);
 }
 
 export async function sendAttempt(payment: Payment, first: Attempt, readToken: ReadToken): Promise<void> {
@@ -56,6 +68,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   basket.lock();
   while (!payment.isClosed) {
     tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
+    browserStorage.setItem(payment.storageKey, String(countRequests(payment) + 1));
     const reply = await sendRequest<AcceptedReservation>(`/events/${eventId}/reservations`, {
       method: 'POST',
       body: attempt.request,
@@ -76,19 +89,22 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       keepDetailsFor(attempt.request.seats);
       return onChallenge(orderId, challengeUrl);
     }
-    const failure = classifyFailure(reply, attempt.isUnknown, retries);
-    if (failure === 'final') return end(payment, reply, attempt.isUnknown);
+    // Any further request may have paid. Its response was lost in a reload, or went to another tab, such as a duplicate.
+    const requestCount = countRequests(payment);
+    const wasUnknown = attempt.isUnknown || requestCount !== attempt.requestCount + 1;
+    const failure = classifyFailure(reply, wasUnknown, retries);
+    if (failure === 'final') return end(payment, reply, wasUnknown);
     if (failure === 'retry') retries += 1;
     // The server's own request owns the order for a moment when it asks the bank.
     const waitsForBank = failure === 'bank' || (failure === 'unknown' && attempt.waitsForBank === true);
-    attempt = { ...attempt, isUnknown: failure === 'unknown' || waitsForBank, waitsForBank };
+    attempt = { ...attempt, isUnknown: failure === 'unknown' || waitsForBank, waitsForBank, requestCount };
     if (hasEndedAttempt(reply.problem) && attempt.request.payment !== undefined) {
       const cardToken = await readToken();
       if (cardToken === null) return end(payment, reply);
       const request = { ...attempt.request, payment: { method: 'card', cardToken } } as const;
-      attempt = { key: randomHex(16), request, isUnknown: false };
+      attempt = { key: randomHex(16), request, isUnknown: false, requestCount };
     }
-    tabStorage.setItem(payment.storageKey, JSON.stringify({ ...attempt, isPausing: true } satisfies SavedAttempt));
+    tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
     payment.state.value = {
       type: 'waiting',
       failure: waitsForBank ? 'bank' : failure,

@@ -20,11 +20,8 @@ export interface Attempt {
   /** True if the order may exist. */
   readonly isUnknown: boolean;
   readonly waitsForBank?: boolean;
-}
-
-export interface SavedAttempt extends Attempt {
-  /** True between two requests, when no response can be lost. */
-  readonly isPausing?: boolean;
+  /** The browser's count of requests when the attempt began, or when it got its last response. */
+  readonly requestCount: number;
 }
 
 export interface PaymentOptions {
@@ -51,13 +48,11 @@ export class Payment {
 
   /** Continues an attempt from before a reload. */
   resume(): void {
-    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as SavedAttempt | null;
+    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as Attempt | null;
     if (saved === null) return;
-    const { isPausing = false, ...attempt } = saved;
     this.state.value = { type: 'waiting', failure: saved.waitsForBank === true ? 'bank' : 'unknown', retryAfterMs: 0 };
     this.options.basket.lock();
-    // The response to a request in flight was lost with the page.
-    void sendAttempt(this, { ...attempt, isUnknown: attempt.isUnknown || !isPausing }, async () => null);
+    void sendAttempt(this, saved, async () => null);
   }
 
   /** Stops repeating requests because the visitor has left the page. Another instance can resume the attempt. */
