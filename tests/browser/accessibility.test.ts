@@ -134,6 +134,24 @@ describe('accessibility', { tags: 'chromium' }, () => {
     await expect.poll(() => page.getByText("We can't tell whether").evaluate(isInSight)).toBe(true);
   });
 
+  it.each([
+    ['the focus has left it', { width: 683, height: 325 }],
+    ['the buyer has closed it', { width: 390, height: 720 }],
+  ])('W8: opens the basket for the result of a payment after %s', async (cause, viewport) => {
+    const page = await openPage(`${(await startShop()).url}/hall/spring-gala?view=list`, { viewport });
+    await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).press('Space');
+    await page.getByRole('button', { name: 'Pay', exact: true }).click();
+    const closed = Promise.withResolvers<void>();
+    await page.route('**/events/*/reservations', (route) => closed.promise.then(() => route.continue()));
+    await pay(page, 'tok_declined');
+    if (cause === 'the focus has left it') await page.getByRole('link', { name: 'My tickets' }).focus();
+    else await page.getByRole('button', { name: '1 seat' }).click();
+    await page.getByRole('form', { name: 'Payment' }).waitFor({ state: 'hidden' });
+    closed.resolve();
+    await expect.poll(() => page.getByText('Your card was declined.').evaluate(isInSight)).toBe(true);
+    await page.locator('form :focus').waitFor();
+  });
+
   it('W16: of the text on the main button in forced colours', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url, { forcedColors: 'active' });

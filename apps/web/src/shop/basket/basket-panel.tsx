@@ -15,7 +15,7 @@ import { formatCountdown } from './countdown.ts';
 import { DoubtNotice, hasDoubt } from './doubt.tsx';
 import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
-import type { Payment } from './payment.ts';
+import type { Payment, PaymentState } from './payment.ts';
 
 /** On such a screen, the open sheet covers the seats. */
 const LOW_SCREEN = '(width < 900px) and (height < 480px)';
@@ -35,9 +35,8 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
   const seats = basket.seats.value;
   const notice = basket.notice.value;
   const paying = payment.state.value;
-  const isWaiting = paying.type === 'waiting';
   // The order keeps its seats while the bank works, also beyond the hold of the basket.
-  const secondsLeft = isWaiting && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
+  const secondsLeft = paying.type === 'waiting' && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
   const [challenge] = basket.challenges.value;
   const isInDoubt = hasDoubt(hall.plan.eventId);
   const isOnSale = sale.value.type === 'open';
@@ -47,7 +46,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
     () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hasHolds, basket.maxSeats)),
     [hall, hasHolds, basket],
   );
-  const isOpen = useSheet(region, seats.length > 0, isWaiting);
+  const isOpen = useSheet(region, seats.length > 0, paying.type);
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
     if (notice !== null && document.activeElement === document.body) hasFocusLeft.current = true;
@@ -142,13 +141,21 @@ function showLastMessage(panel: Element | null | undefined): void {
 }
 
 /** Returns whether the sheet of a narrow screen is open. */
-function useSheet(region: RefObject<HTMLElement | null>, hasSeats: boolean, isWaiting: boolean): Signal<boolean> {
+function useSheet(
+  region: RefObject<HTMLElement | null>,
+  hasSeats: boolean,
+  step: PaymentState['type'],
+): Signal<boolean> {
   const isOpen = useSignal(false);
+  const isWaiting = step === 'waiting';
+  // A closed sheet would hide each step of a payment, and offer to pay again. It opens in this render, because effects
+  // move the focus into it.
+  const shownStep = useRef('ready');
+  if (shownStep.current !== step) isOpen.value = true;
+  shownStep.current = step;
   useEffect(() => {
-    // After a reload on a phone, the closed sheet would offer to pay again.
-    if (isWaiting) isOpen.value = true;
-    else if (!hasSeats && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
-  }, [isWaiting, hasSeats, isOpen]);
+    if (step !== 'waiting' && !hasSeats && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
+  }, [step, hasSeats, isOpen]);
   useEffect(() => {
     const uncover = ({ target }: FocusEvent): void => {
       const isBehind = (target as Element).closest('aside, dialog') === null;
