@@ -25,6 +25,8 @@ it.each([
   ['May-18-2035', [1]],
   ['May 18-19:30', [1]],
   ['1/1', []],
+  ['19/30', []],
+  ['2035-19', []],
   ['the ', []],
 ])('finds the events for %j', (search, found) => {
   expect(searchEvents(events, search, ({ name }) => name)).toEqual(found.map((index) => events[index]));
