@@ -13,8 +13,14 @@ export default defineConfig({
     // The content security policy forbids data URLs for fonts.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    // One script for the first page. By default, what it shares with pages that load later would be a second one.
-    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] } } },
+    rolldownOptions: {
+      output: {
+        // One script for the first page. By default, what it shares with pages that load later would be a second one.
+        codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] },
+        // Vite would turn each `const` of a module into a `var`, which the minifier shortens less.
+        topLevelVar: false,
+      },
+    },
     // One style sheet, which `build.mjs` puts into the document.
     cssCodeSplit: false,
   },
