@@ -240,6 +240,23 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect(await loser.getByText("You haven't been charged").count()).toBe(0);
   });
 
+  it('W8: has no doubt about an order because another tab has tried a card of its own', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    const declined = Promise.withResolvers<void>();
+    const ended = { status: 409, json: new BookingError(409, 'SALE_ENDED').problem };
+    await page.route('**/events/*/reservations', (route) => declined.promise.then(() => route.fulfill(ended)));
+    await Promise.all([page.waitForRequest('**/events/*/reservations'), pay(page)]);
+    const other = await page.context().newPage();
+    await other.goto(page.url());
+    await pay(other, 'tok_declined');
+    await other.getByText('Your card was declined.').waitFor();
+    declined.resolve();
+    await page.getByText("The sale has ended. You haven't been charged.").waitFor();
+    await expect.poll(() => page.evaluate(() => Object.keys(localStorage).join())).not.toContain('payment');
+  });
+
   it('W8: says that the sale has ended beside the doubt about an order', async () => {
     const shop = await startShop({ plans: [{ ...galaPlan, saleEndsAt: '2020-01-01T00:00:00Z' }] });
     const page = await openPage(shop.url, {}, () => sessionStorage.setItem('seatlog.doubt.spring-gala', 'true'));

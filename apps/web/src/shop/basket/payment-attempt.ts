@@ -45,20 +45,20 @@ export async function pay(
     ...(cardToken === undefined ? {} : { payment: { method: 'card', cardToken } }),
     ...(basket.token === undefined ? {} : { basketToken: basket.token }),
   };
-  await sendAttempt(
-    payment,
-    { key: randomHex(16), request, isUnknown: false, requestCount: countRequests(payment) },
-    readToken,
-  );
+  await sendAttempt(payment, beginAttempt(request), readToken);
 }
 
-/**
- * Returns a counter of the requests with which all tabs have ordered for this event. Only its differences matter. Its start
- * differs for each page, so a counter that the browser has not kept matches no saved attempt.
- */
-function countRequests({ storageKey }: Payment): number {
-  return Number(browserStorage.getItem(storageKey) ?? performance.timeOrigin);
+function beginAttempt(request: ReservationRequest): Attempt {
+  const attempt = { key: randomHex(16), request, isUnknown: false, requestCount: 0 };
+  browserStorage.setItem(counterOf(attempt), '0');
+  return attempt;
 }
+
+/** The name under which all tabs count the requests of an attempt. A duplicated tab continues the same attempt. */
+const counterOf = ({ key }: Attempt): string => `seatlog.payment.${key}`;
+
+/** Returns NaN if another tab has ended the attempt, or if the browser has not kept the counter. */
+const countRequests = (attempt: Attempt): number => Number(browserStorage.getItem(counterOf(attempt)) ?? Number.NaN);
 
 export async function sendAttempt(payment: Payment, first: Attempt, readToken: ReadToken): Promise<void> {
   const { layout, basket, isTraced, onAccepted, onChallenge } = payment.options;
@@ -68,12 +68,15 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   basket.lock();
   while (!payment.isClosed) {
     tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
-    browserStorage.setItem(payment.storageKey, String(countRequests(payment) + 1));
+    browserStorage.setItem(counterOf(attempt), String(countRequests(attempt) + 1));
     const reply = await sendRequest<AcceptedReservation>(`/events/${eventId}/reservations`, {
       method: 'POST',
       body: attempt.request,
       headers: { 'idempotency-key': attempt.key, ...(isTraced ? { traceparent: createTraceparent() } : {}) },
     });
+    const requestCount = countRequests(attempt);
+    // The counter is stored again only if the attempt continues.
+    browserStorage.removeItem(counterOf(attempt));
     notifyTabs(eventId);
     if (reply.ok) {
       forget(payment);
@@ -89,8 +92,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       keepDetailsFor(attempt.request.seats);
       return onChallenge(orderId, challengeUrl);
     }
-    // Any further request may have paid. Its response was lost in a reload, or went to another tab, such as a duplicate.
-    const requestCount = countRequests(payment);
+    // Any further request may have paid. Its response was lost in a reload, or went to another tab.
     const wasUnknown = attempt.isUnknown || requestCount !== attempt.requestCount + 1;
     const failure = classifyFailure(reply, wasUnknown, retries);
     if (failure === 'final') return end(payment, reply, wasUnknown);
@@ -101,9 +103,8 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
     if (hasEndedAttempt(reply.problem) && attempt.request.payment !== undefined) {
       const cardToken = await readToken();
       if (cardToken === null) return end(payment, reply);
-      const request = { ...attempt.request, payment: { method: 'card', cardToken } } as const;
-      attempt = { key: randomHex(16), request, isUnknown: false, requestCount };
-    }
+      attempt = beginAttempt({ ...attempt.request, payment: { method: 'card', cardToken } });
+    } else browserStorage.setItem(counterOf(attempt), String(requestCount));
     tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
     payment.state.value = {
       type: 'waiting',

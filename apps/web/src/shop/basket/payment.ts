@@ -20,7 +20,7 @@ export interface Attempt {
   /** True if the order may exist. */
   readonly isUnknown: boolean;
   readonly waitsForBank?: boolean;
-  /** The browser's count of requests when the attempt began, or when it got its last response. */
+  /** The number of requests with this key that all tabs had sent when this one got its last response. */
   readonly requestCount: number;
 }
 
