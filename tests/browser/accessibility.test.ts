@@ -120,6 +120,17 @@ describe('accessibility', { tags: 'chromium' }, () => {
     },
   );
 
+  it('W3: does not scroll an enlarged page when a click opens a section', async () => {
+    const options = { viewport: { width: 683, height: 325 }, reducedMotion: 'no-preference' } as const;
+    const page = await openPage(`${(await startShop()).url}/hall/spring-gala?view=map`, options);
+    const name = page.locator('[data-section="0"]');
+    await expect.poll(() => restsInSight(name)).toBe(true);
+    const { x = 0, y = 0, height = 0 } = (await name.boundingBox()) ?? {};
+    await page.mouse.click(x + 20, y + height + 5);
+    await expect.poll(() => restsInSight(page.locator('[role=gridcell]:focus'))).toBe(true);
+    expect(await page.evaluate(() => scrollY)).toBe(0);
+  });
+
   it('W8: brings the result of a payment onto the screen at a zoom of 400 percent', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url, { viewport: { width: 341, height: 162 } });

@@ -8,10 +8,10 @@ export function scrollToFocus(): void {
   document.activeElement?.scrollIntoView({ block: 'nearest' });
 }
 
-/** Scrolls to the keyboard's focus for as long as the camera moves it. After a click or a tap, the page stays still. */
+/** Scrolls to the focus for as long as the camera moves it. */
 export function followFocus(end: number = performance.now() + DURATION_MS): void {
   requestAnimationFrame((now) => {
-    if (document.activeElement?.matches(':focus-visible')) scrollToFocus();
+    scrollToFocus();
     if (now < end) followFocus(end);
   });
 }

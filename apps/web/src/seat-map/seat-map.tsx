@@ -62,7 +62,8 @@ export function SeatMap({ hall, openSection, isNarrow, focusedSeat, onToggle, on
         camera.approach(layout.positionOf(seat), minPitch());
       }
       clickedSeat.current = null;
-      if (!isFirst) followFocus();
+      // An event of the keyboard counts no clicks. After a click or a tap, the page stays still.
+      if (!isFirst && (window.event as UIEvent | undefined)?.detail === 0) followFocus();
       isFirst = false;
     });
   }, [hall, layout, camera, openSection, activeSeat]);
