@@ -24,6 +24,7 @@ it.each([
   ['18h', [0]],
   ['May-18-2035', [1]],
   ['May 18-19:30', [1]],
+  ['18/19:30', [1]],
   ['1/1', []],
   ['19/30', []],
   ['2035-19', []],
@@ -40,6 +41,8 @@ it.each([
   ['1-2', 'Sonatas 1-2-3', 'Sonatas 1-23'],
   ['parts 1/2', 'Parts 1 & 2', 'Parts 1 & 3'],
   ['20.000', '20,000 Leagues', '120,000 Leagues'],
+  ['Psalm 23:1-6', 'Psalm 23:1-6', 'Psalm 23:1-7'],
+  ['1:59:40', 'Marathon 1:59:40', 'Marathon 2:59:40'],
   ['2:22', '2:22 AM', '12:22 AM'],
   ['2:22am', '2:22 AM', '2:22 PM'],
 ])('finds the numbers %j in %j, and not in %j', (search, name, other) => {

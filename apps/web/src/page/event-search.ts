@@ -9,8 +9,8 @@ export const EVENTS_PER_PAGE = 50;
 
 /** Dashes, slashes and dots stand for each other. */
 const SEPARATOR = ' ?[\\p{Pd}/.] ?';
-/** Lets `1-2` find `Parts 1 & 2`, and `18/2035` find `18 May 2035`. It is never the colon of a time. */
-const ANY_SEPARATOR = '(?!:\\d)\\D+';
+/** Lets `1-2` find `Parts 1 & 2`, and `18/2035` find `18 May 2035`. The next number is never part of a time. */
+const ANY_SEPARATOR = '\\D+(?<!:)(?!\\d+:\\d)';
 
 export const searchTexts = {
   label: 'Find an event by name or date',
@@ -56,10 +56,10 @@ interface TypedDate {
   readonly inText: RegExp;
 }
 
-/** The last number may be incomplete if it has three digits or more. No match begins or ends inside a time. */
+/** The last number may be incomplete if it has three digits or more. */
 function patternOf(typed: string, separator: string): RegExp {
   const numbers = typed.replaceAll(/[-/.]/g, separator).replace(/(\d) ?([ap])/, '$1 ?$2');
-  return new RegExp(`(?<!\\d:?)0?${numbers}${/\d{3}$/.test(typed) ? '' : '(?!:?\\d)'}`, 'u');
+  return new RegExp(`(^|\\D)0?${numbers}${/\d{3}$/.test(typed) ? '' : '(?!\\d)'}`, 'u');
 }
 
 function hasDate({ startsAt, timeZone }: Partial<Performance>, text: string, { typed, inText }: TypedDate): boolean {
