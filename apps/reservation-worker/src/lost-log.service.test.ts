@@ -14,7 +14,7 @@ import { PositionRepository, RestoreWatch, StoredPosition, workersOf } from '@se
 import { SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { expect, it, vi } from 'vitest';
 import { GroupOffsetsService } from './group-offsets.service.ts';
 import { LostLogService } from './lost-log.service.ts';
@@ -30,7 +30,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   await using resources = new AsyncDisposableStack();
   const stored = resources.use(await databaseFixture());
   const { database } = stored;
-  const { redisUrl: url } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl: url } = resources.adopt(await testRedis(), (services) => services.stop());
   const seatLock = await SeatLock.connect({ url, clientName: 'test', lockTtlMs: 600_000, commandTimeoutMs: 60_000 });
   resources.defer(() => seatLock.close());
   const cluster = resources.use(await createTestCluster({ topics: [{ name: topic, partitions: 3 }] }));

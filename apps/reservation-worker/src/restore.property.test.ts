@@ -40,7 +40,7 @@ import { type DatabaseFixture, databaseFixture, eventFile, snapshotOf } from '@s
 import { PositionRepository } from '@seatlog/recovery';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { connectRedis, type RedisClient, SeatLock } from '@seatlog/seat-lock';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { settlePayment } from '../../fulfilment/src/payments/settle-payment.ts';
 import { relayOutbox } from './testing/other-services.ts';
@@ -59,7 +59,7 @@ let seatLock: SeatLock;
 let reset: () => Promise<unknown>;
 beforeAll(async () => {
   fixture = resources.use(await databaseFixture());
-  const { redisUrl: url } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl: url } = resources.adopt(await testRedis(), (services) => services.stop());
   const options = { url, clientName: 'test', lockTtlMs: 1, commandTimeoutMs: 60_000 };
   redis = resources.adopt(await connectRedis(options), (each) => each.disconnect());
   seatLock = resources.adopt(await SeatLock.connect(options), (each) => each.close());

@@ -3,7 +3,7 @@ import { BookingProblem } from '@seatlog/booking';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
-import { testServices, until } from '@seatlog/test-services';
+import { testRedis, until } from '@seatlog/test-services';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { ChallengeStore, challengeProblem, isOpen, type OpenChallenge } from './challenge-store.ts';
 import { ChallengeService } from './challenge.service.ts';
@@ -27,7 +27,7 @@ const setRedisTime = (time: number) => vi.spyOn(seatLock.checkouts, 'now').mockR
 const isStillOpen = async () => isOpen(await store.read('o'));
 
 beforeEach(async () => {
-  const services = await testServices();
+  const services = await testRedis();
   seatLock = await SeatLock.connect({
     url: services.redisUrl,
     clientName: 'test',

@@ -12,7 +12,7 @@ import { createTestCluster } from '@seatlog/kafka-testkit';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { expect, it, onTestFinished } from 'vitest';
 
 const SOURCES = join(repositoryRoot, 'apps/booking-api/src');
@@ -52,7 +52,7 @@ it('T1: the files of "What to copy" compile without the others, and sell a seat 
   const stored = resources.use(await databaseFixture());
   const future = new Date('2999-01-01');
   await stored.database.updateTable('events').set({ starts_at: future, sale_ends_at: future }).execute();
-  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl } = resources.adopt(await testRedis(), (services) => services.stop());
   const topics = [reservationEvents, simulatedPayments].map(({ name }) => ({ name }));
   const { clientOptions } = resources.use(await createTestCluster({ topics, listen: true }));
   const configuration = {

@@ -20,7 +20,7 @@ import {
 } from '@seatlog/booking-database';
 import { type Hall, plainSeat } from '@seatlog/seating-plans';
 import { PackedHall } from '@seatlog/seating-plans/definitions';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
@@ -258,7 +258,7 @@ export interface ApiFixtureOptions {
 }
 
 export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFixture> {
-  const services = await testServices();
+  const services = await testRedis();
   const { lockTtlMs = 60_000, leaseMs = 20_000, stuckAfterMs = Infinity, redisUrl = services.redisUrl } = options;
   const seatLock = await SeatLock.connect({
     url: redisUrl,

@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { ContactRepository, MailRepository, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { expect, it } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
 it('E8: erases a buyer from PostgreSQL and Redis for good, and keeps the tickets', async () => {
   await using resources = new AsyncDisposableStack();
   const stored = resources.use(await databaseFixture());
-  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl } = resources.adopt(await testRedis(), (services) => services.stop());
   const redis = await connectRedis({ url: redisUrl, clientName: 'test', commandTimeoutMs: 60_000 });
   const pending = new PendingContacts(resources.adopt(redis, () => redis.disconnect()));
   const [contacts, mails] = [new ContactRepository(stored.database), new MailRepository(stored.database)];

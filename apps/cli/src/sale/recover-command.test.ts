@@ -10,7 +10,7 @@ import { createTestCluster } from '@seatlog/kafka-testkit';
 import { PositionRepository } from '@seatlog/recovery';
 import { SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { afterEach, expect, it, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
@@ -20,7 +20,7 @@ afterEach(() => vi.unstubAllEnvs());
 async function startStores() {
   const resources = new AsyncDisposableStack();
   const stored = resources.use(await databaseFixture());
-  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl } = resources.adopt(await testRedis(), (services) => services.stop());
   const options = { url: redisUrl, clientName: 'test', lockTtlMs: 1, commandTimeoutMs: 60_000 };
   const seatLock = resources.adopt(await SeatLock.connect(options), (each) => each.close());
   const cluster = resources.use(await createTestCluster({ listen: true }));

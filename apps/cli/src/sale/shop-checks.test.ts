@@ -5,7 +5,7 @@ import { applyEventDefinitions } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
 import { readDemoEvents } from '@seatlog/event-files';
 import { startSimulator } from '@seatlog/payments/simulator';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { SMTPServer } from 'smtp-server';
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
@@ -28,7 +28,7 @@ it('E14: doctor prints the checks of a public shop, and tries the stores, the pr
   await using resources = new AsyncDisposableStack();
   const { cluster, run } = await withBroker();
   const stored = resources.use(await databaseFixture());
-  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl } = resources.adopt(await testRedis(), (services) => services.stop());
   const simulator = resources.use(await startSimulator());
   const port = await startMailServer(resources);
   const shop = {

@@ -1,9 +1,9 @@
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { expect, it, onTestFinished } from 'vitest';
 import { MailRedis } from './mail-redis.service.ts';
 
 it('connects again after a failure, and closes its one connection at the shutdown', async () => {
-  const services = await testServices();
+  const services = await testRedis();
   onTestFinished(() => services.stop());
   const configuration = { REDIS_URL: 'redis://[' };
   const redis = new MailRedis(configuration);

@@ -5,7 +5,7 @@ import { connectRedis, PendingContacts, SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';
 import { createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { expect, it, onTestFinished } from 'vitest';
 import { RetentionService } from './retention.service.ts';
 
@@ -24,7 +24,7 @@ it('E15: erases names, addresses and mails at the set time after the event, and 
   const { orderId } = order;
   const [contacts, mails] = [new ContactRepository(stored.database), new MailRepository(stored.database)];
   await stored.apply(...created(order));
-  const services = await testServices();
+  const services = await testRedis();
   const redis = await connectRedis({ url: services.redisUrl, clientName: 'test', commandTimeoutMs: 60_000 });
   onTestFinished(() => (redis.disconnect(), services.stop()));
   const pending = new PendingContacts(redis);
@@ -58,7 +58,7 @@ it('T21: a contact that cannot be erased holds up no other', async () => {
 it('E15: removes a finished event from Redis after a day, and no other', async () => {
   await using resources = new AsyncDisposableStack();
   const stored = resources.use(await databaseFixture());
-  const { redisUrl: url } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl: url } = resources.adopt(await testRedis(), (services) => services.stop());
   const options = { url, clientName: 'test', commandTimeoutMs: 60_000, lockTtlMs: 60_000 };
   const seatLock = resources.adopt(await SeatLock.connect(options), (lock) => lock.close());
   const redis = resources.adopt(await connectRedis(options), (client) => client.disconnect());

@@ -1,7 +1,7 @@
 // @module-tag long
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { Redis } from 'ioredis';
 import { expect, it, vi } from 'vitest';
 import { HoldReader } from './hold-reader.service.ts';
@@ -10,7 +10,7 @@ it.each([
   ['xrevrange', 'gala keeps failing: NOPERM'],
   ['xread', 'Redis rejected a command: NOPERM'],
 ] as const)('T20: reports that Redis keeps refusing %s', async (command, reason) => {
-  await using services = await testServices();
+  await using services = await testRedis();
   const refusal = Object.assign(new Error('NOPERM'), { name: 'ReplyError' });
   using _command = vi.spyOn(Redis.prototype, command).mockRejectedValue(refusal);
   let now = performance.now();

@@ -1,3 +1,3 @@
 /** One PostgreSQL and one Redis per test run, with a database for each test file. */
-export { testServices, type TestServices } from './test-services.ts';
+export { testRedis, testServices, type TestServices } from './test-services.ts';
 export { until } from './until.ts';

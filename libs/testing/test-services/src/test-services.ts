@@ -42,6 +42,14 @@ export async function testServices(options: TestServicesOptions = {}): Promise<T
   return { type: servers.type, databaseUrl, redisUrl, stop, [Symbol.asyncDispose]: stop };
 }
 
+/** For a caller that needs no PostgreSQL database, whose creation takes most of the time of `testServices`. */
+export async function testRedis(): Promise<Omit<TestServices, 'databaseUrl'>> {
+  const servers = await sharedServers();
+  const redisUrl = await claimRedisDatabase(servers);
+  const stop = (): Promise<void> => releaseRedisDatabase(redisUrl);
+  return { type: servers.type, redisUrl, stop, [Symbol.asyncDispose]: stop };
+}
+
 /** HTTP response of the service host. */
 export type HostResponse =
   | { readonly servers: SharedServers }

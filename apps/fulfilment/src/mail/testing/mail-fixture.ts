@@ -11,7 +11,7 @@ import { positionWith } from '@seatlog/recovery/testing';
 import { connectRedis, LinkRequests, MailCounts, PendingContacts, type RedisClient } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import PostalMime, { type Email } from 'postal-mime';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
@@ -77,7 +77,7 @@ async function start(): Promise<void> {
   log.length = 0;
   delays.clear();
   stored = resources.use(await databaseFixture());
-  const { redisUrl } = resources.adopt(await testServices(), (services) => services.stop());
+  const { redisUrl } = resources.adopt(await testRedis(), (services) => services.stop());
   redis = await connectRedis({ url: redisUrl, clientName: 'test', commandTimeoutMs: 60_000 });
   pending = new PendingContacts(resources.adopt(redis, () => redis.disconnect()));
   counts = new MailCounts(redis);

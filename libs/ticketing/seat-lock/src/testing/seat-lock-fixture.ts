@@ -1,7 +1,7 @@
 /** A real Redis server or cluster with a seat lock, for a test file. */
 import { orderIdOf, requestFingerprint } from '@seatlog/booking';
 import { startRedisCluster } from '@seatlog/local-stack';
-import { testServices } from '@seatlog/test-services';
+import { testRedis } from '@seatlog/test-services';
 import { connectRedis, primariesOf, type RedisClient } from '../redis-connection.ts';
 import { SeatLock, type SeatLockOptions } from '../seat-lock.ts';
 import type { AcquireRequest, Attempt } from '../types.ts';
@@ -31,7 +31,7 @@ export interface SeatLockFixture extends AsyncDisposable {
 export async function seatLockFixture(
   topology: (typeof topologies)[number] = 'single server',
 ): Promise<SeatLockFixture> {
-  const services = topology === 'cluster' ? await startRedisCluster() : await testServices();
+  const services = topology === 'cluster' ? await startRedisCluster() : await testRedis();
   const url = 'url' in services ? services.url : services.redisUrl;
   const redis = await connectRedis({ url, clientName: 'test', commandTimeoutMs: 60_000 });
   const flush = async () => void (await Promise.all(primariesOf(redis).map((node) => node.flushdb())));
