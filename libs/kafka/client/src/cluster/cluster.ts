@@ -180,20 +180,22 @@ export class Cluster {
   }
 
   /**
-   * Requests these topics from every broker, because a single one may have stale metadata. The cache keeps the newest
-   * leaders. Returns whether all brokers have responded, and never rejects.
+   * Requests these topics from every broker, because a single one may have stale metadata. For the same reason, only a
+   * response with a newer leader is applied. Returns whether all brokers have responded, and never rejects.
    */
-  async refreshFromAllBrokers(names: readonly string[]): Promise<boolean> {
+  async findNewerLeaders(names: readonly string[]): Promise<boolean> {
     const { ports } = this.settings;
     const limit = { deadline: ports.clock.monotonic() + ATTEMPT_TIMEOUT_MS };
     const results = await Promise.allSettled(
       Array.from(this.metadata.brokers.keys(), async (id) => {
-        const response = this.controlConnection(id).then((connection) => requestTopics(connection, names, false));
-        this.metadata.apply(await within(response, limit, ports, () => this.#metadataTimeout(names, null)));
+        const request = this.controlConnection(id).then((connection) => requestTopics(connection, names, false));
+        const response = await within(request, limit, ports, () => this.#metadataTimeout(names, null));
+        if (!this.metadata.isBehind(response)) return;
+        this.metadata.apply(response);
+        // The listeners learn of new leaders after an ordinary refresh.
+        this.requestRefresh();
       }),
     );
-    // The listeners learn of new leaders after an ordinary refresh.
-    this.requestRefresh();
     return results.every(({ status }) => status === 'fulfilled');
   }
 

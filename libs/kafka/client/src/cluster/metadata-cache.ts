@@ -101,6 +101,17 @@ export class MetadataCache {
     return null;
   }
 
+  /** Returns whether a response has a newer leader for a known partition. A deleted topic of the same name has none. */
+  isBehind(response: MetadataResponse): boolean {
+    return response.topics.some(({ name, topicId, partitions }) => {
+      const known = this.#topics.get(name ?? '');
+      if (known === undefined || (known.topicId ?? ZERO_UUID) !== topicId) return false;
+      return partitions.some(
+        ({ partitionIndex, leaderEpoch }) => leaderEpoch > (known.partitions[partitionIndex]?.leaderEpoch ?? Infinity),
+      );
+    });
+  }
+
   apply(response: MetadataResponse): void {
     this.#brokers = new Map(
       response.brokers.map(({ nodeId, host, port, rack }) => [nodeId, { id: nodeId, host, port, rack }]),

@@ -85,6 +85,29 @@ describe('consumer in a group', () => {
     expect((await mockTime.until(first, 1000)).value?.firstOffset).toBe(offset);
   });
 
+  it.each([
+    ['a deleted topic of that name', { topicId: 'AAAAAAAAAAAAAAAAAAAACQ' }],
+    ['a topic without that partition', { partitions: [] }],
+  ])('resets that offset at once although another broker still reports %s', async (_, stale) => {
+    const { mockTime, cluster, write, start } = behindNewerLeader('earliest');
+    await write(numbered(0, 2));
+    const alter = (response: unknown) => {
+      const copy = structuredClone(response) as { topics: { partitions: { leaderEpoch: number }[] }[] };
+      for (const topic of copy.topics) {
+        for (const partition of topic.partitions) partition.leaderEpoch = 1;
+        Object.assign(topic, stale);
+      }
+      return copy;
+    };
+    const scripted = cluster.onRequest;
+    cluster.onRequest = (request) =>
+      request.brokerId === 3 && request.api === apis.metadata ? { alter } : scripted(request);
+    const first = start();
+    await mockTime.advance(1000);
+    await write(numbered(2, 8));
+    expect((await mockTime.until(first, 1000)).value?.firstOffset).toBe(0);
+  });
+
   it('resets that offset if a broker stays silent, although other records have reached it by then', async () => {
     const { mockTime, cluster, write, start } = behindNewerLeader('earliest');
     await write(numbered(0, 2));

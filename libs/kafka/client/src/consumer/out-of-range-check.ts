@@ -27,7 +27,8 @@ export class OutOfRangeCheck {
   }
 
   add(reader: PartitionReader): void {
-    if (!this.#isAheadOfLeader(reader)) return this.#listener.onOutOfRange(reader);
+    const epoch = this.#leaderEpochOf(reader);
+    if (epoch < 0 || epoch >= reader.fetchedEpoch) return this.#listener.onOutOfRange(reader);
     reader.aheadOfLeaderSince = this.#cluster.settings.ports.clock.monotonic();
     this.#waiting.add(reader);
     if (!this.#isRunning) void this.#run();
@@ -46,7 +47,7 @@ export class OutOfRangeCheck {
     for (let round = 1; this.#waiting.size > 0; round++) {
       const readers = [...this.#waiting];
       const topics = new Set(readers.map(({ topic }) => topic));
-      const haveAllResponded = await this.#cluster.refreshFromAllBrokers([...topics]);
+      const haveAllResponded = await this.#cluster.findNewerLeaders([...topics]);
       for (const reader of readers) if (this.#waiting.delete(reader)) this.#decide(reader, haveAllResponded);
       if (this.#waiting.size > 0) await backOff(this.#cluster.settings, round, { deadline: Infinity });
     }
@@ -57,7 +58,7 @@ export class OutOfRangeCheck {
     // A seek has replaced the position in the meantime.
     if (reader.aheadOfLeaderSince === null) return;
     const { ports, requestTimeoutMs } = this.#cluster.settings;
-    if (!this.#isAheadOfLeader(reader)) {
+    if (this.#leaderEpochOf(reader) >= reader.fetchedEpoch) {
       reader.aheadOfLeaderSince = null;
       this.#listener.onLeaderFound();
     } else if (haveAllResponded || ports.clock.monotonic() - reader.aheadOfLeaderSince >= requestTimeoutMs) {
@@ -65,8 +66,8 @@ export class OutOfRangeCheck {
     } else this.#waiting.add(reader);
   }
 
-  #isAheadOfLeader({ topic, partition, fetchedEpoch }: PartitionReader): boolean {
-    const epoch = this.#cluster.metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
-    return epoch >= 0 && epoch < fetchedEpoch;
+  /** Returns -1 if the epoch is unknown. */
+  #leaderEpochOf({ topic, partition }: PartitionReader): number {
+    return this.#cluster.metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 }
