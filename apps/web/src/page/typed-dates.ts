@@ -10,7 +10,7 @@ const SPACED_DATE = /(?<!\S)\d+ ?[-/.]? \d\d?( ?[-/.]? \d+)?\b(?![-:/.]\d| ?[ap]
 export function respell(search: string): string {
   return search
     .replaceAll(SPACED_DATE, (date) => date.replaceAll(/\D+/g, '.'))
-    .replaceAll(/\b(at|of|on|the) \b|(?<=\d)t(?=\d)|[-/](?=\d\d?:)/g, ' ')
+    .replaceAll(/\b(at|of|on|the) \b|(?<=\d)t(?=\d)|[-/.](?=\d\d?:)/g, ' ')
     .replaceAll(/(?<=\d)h\b/g, ':00')
     .replaceAll(/[a-z]{3,}/g, ' $& ');
 }
