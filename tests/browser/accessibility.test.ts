@@ -163,6 +163,21 @@ describe('accessibility', { tags: 'chromium' }, () => {
     await page.locator('form :focus').waitFor();
   });
 
+  it('W3: opens the basket of a low screen when its seats are held again', async () => {
+    const shop = await startShop();
+    const page = await openPage(`${shop.url}/hall/spring-gala?view=list`, { viewport: { width: 844, height: 390 } });
+    await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).press('Space');
+    await page.getByRole('button', { name: 'Pay', exact: true }).click();
+    await page.route('**/events/*/reservations', async (route) => {
+      await page.request.put(`${shop.url}/events/spring-gala/basket`, { data: { seats: [] } });
+      await route.continue();
+    });
+    await pay(page);
+    await page.getByRole('button', { name: 'Hold them again' }).click();
+    await page.getByRole('button', { name: '1 seat', expanded: true }).waitFor();
+    expect(await page.locator(':focus').evaluate(isInSight)).toBe(true);
+  });
+
   it('W16: of the text on the main button in forced colours', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url, { forcedColors: 'active' });

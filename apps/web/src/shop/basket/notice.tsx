@@ -1,6 +1,7 @@
 /** What the basket tells the visitor about their last change. */
 import type { Hall } from '../../seat-map/hall.ts';
 import { SeatSymbol } from '../../seat-map/seat-symbol.tsx';
+import { isBasketWanted } from '../../seat-map/to-basket.tsx';
 import { noticeTexts as texts } from './notice-texts.ts';
 import styles from './basket-panel.module.css';
 import type { Basket, BasketNotice } from './basket.ts';
@@ -64,6 +65,11 @@ function GoneSeats({ hall, basket, notice: { type, seats } }: GoneSeatsProps) {
   const { layout } = hall;
   for (const seat of seats) hall.watchRow(layout.rowOf(seat).index);
   const free = seats.filter((seat) => hall.lookOf(seat) === 'free');
+  const holdAgain = (): void => {
+    basket.holdAgain(seats);
+    // A low screen closes the sheet of an empty basket, which would hide the focus when the seats return.
+    isBasketWanted.value = true;
+  };
   return (
     <div class={`message ${type === 'expired' ? 'alarm' : ''} ${styles['expired']}`}>
       <b>{texts[type]}</b>
@@ -76,7 +82,7 @@ function GoneSeats({ hall, basket, notice: { type, seats } }: GoneSeatsProps) {
       </ul>
       {seats.some((seat) => hall.lookOf(seat) === 'sold') && <p>{texts.ifPaid}</p>}
       {free.length > 0 && (
-        <button type="button" class="button" data-leaves onClick={() => basket.holdAgain(seats)}>
+        <button type="button" class="button" data-leaves onClick={holdAgain}>
           {texts.holdAgain}
         </button>
       )}
