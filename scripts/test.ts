@@ -1,12 +1,11 @@
 // `npm test`: static checks, the build of the apps, and the quick tests. TEST_PART selects other tests.
 import { mkdtempDisposableSync } from 'node:fs';
-import { constants, setPriority, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { print, redisProgram } from '@seatlog/local-stack';
 import { findChromium } from '@seatlog/test-services/chromium';
 import { isLongRun, testPart } from '../tests/long-run.ts';
 import { recordFailure } from './closing-line-reporter.ts';
-import { staticChecks } from './static-checks.ts';
 import { capture, runSteps, runTool, toolStep } from './steps.ts';
 
 const parameters = process.argv.slice(2);
@@ -27,29 +26,23 @@ const redis = await redisProgram(print).catch((error: unknown) =>
   print(error instanceof Error ? error.message : String(error)),
 );
 if (redis) print(`Redis: ${redis.origin}`);
+const checks = redis && !isRest ? capture(process.execPath, ['scripts/background-checks.ts']) : undefined;
 if (!(await built) || !redis || !(await runSteps([bundle]))) {
   process.exitCode = 1;
 } else {
   // Without a browser, the tests of the web pages are skipped, and the last lines of the run report it.
   if (!isQuick && findChromium() === undefined) await runTool('playwright-core', ['install', '--no-shell', 'chromium']);
-  const tests = runTool('vitest', ['run', ...(isRest ? ['--tags-filter=long'] : []), ...parameters], {
+  process.exitCode = await runTool('vitest', ['run', ...(isRest ? ['--tags-filter=long'] : []), ...parameters], {
     TEST_PART: part,
     ...(!isQuick && { TEST_TARBALLS: tarballs.path }),
     TEST_BUNDLES: 'true',
   });
-  // The static checks inherit this priority, so they only use the CPU time that waiting tests leave.
-  setPriority(constants.priority.PRIORITY_LOW);
-  // The linter checks types in one thread per processor, and the threads repeat each other's work.
-  process.env['GOMAXPROCS'] = '1';
-  // The linter and tsc keep most of what they allocate, so frequent garbage collections cost time and free little.
-  process.env['GOGC'] = '300';
-  // They are silent if they pass, so that the last line of the run counts the tests.
-  const haveChecksPassed = isRest || (await runSteps(staticChecks, { onlyFailures: true }));
-  process.exitCode = await tests;
-  if (!haveChecksPassed) {
-    const remedy = '`npm run check` shows their messages again.';
-    print(`Failed: static checks. ${remedy}`);
-    recordFailure('static checks', remedy);
-    process.exitCode = 1;
-  }
+}
+// The checks are silent if they pass, so that the last line of the run counts the tests.
+const checked = await checks;
+if (checked?.hasPassed === false) {
+  const remedy = '`npm run check` shows their messages again.';
+  print(`${checked.output}Failed: static checks. ${remedy}`);
+  recordFailure('static checks', remedy);
+  process.exitCode = 1;
 }

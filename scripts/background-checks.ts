@@ -1,0 +1,13 @@
+// Runs the static checks beside the build and the tests of `npm test`, and prints only those that fail. It is a process of
+// its own, because a process cannot raise its priority again.
+import { constants, setPriority } from 'node:os';
+import { staticChecks } from './static-checks.ts';
+import { runSteps } from './steps.ts';
+
+// The checks inherit this priority, so they only use the CPU time that the build and waiting tests leave.
+setPriority(constants.priority.PRIORITY_LOW);
+// The linter checks types in one thread per processor, and the threads repeat each other's work.
+process.env['GOMAXPROCS'] = '1';
+// The linter and tsc keep most of what they allocate, so frequent garbage collections cost time and free little.
+process.env['GOGC'] = '300';
+process.exitCode = (await runSteps(staticChecks, { onlyFailures: true })) ? 0 : 1;
