@@ -5,12 +5,14 @@ const sources = ['libs', 'apps', 'load-tests', 'benchmarks', 'tests', 'scripts']
 /** With fewer modules, dependency-cruiser has not found the sources, even if it reports no violations. */
 const MIN_MODULES = 150;
 
+/** For a program that ends before V8's last optimising compiler has paid for itself. */
+function shortProgram(name: string, file: string, ...parameters: readonly string[]): Step {
+  return { name, run: () => capture(process.execPath, ['--max-opt=2', file, ...parameters]) };
+}
+
 /** These refuse what the oldest supported browsers lack. Biome has only that one lint rule. */
 export const browserChecks: readonly Step[] = [
-  {
-    name: 'scripts in the oldest browsers',
-    run: () => capture(process.execPath, ['apps/web/browser-support/main.ts']),
-  },
+  shortProgram('scripts in the oldest browsers', 'apps/web/browser-support/main.ts'),
   toolStep('styles in the oldest browsers', 'biome', ['lint', '.']),
 ];
 
@@ -25,7 +27,7 @@ export const staticChecks: readonly Step[] = [
   { name: 'dependency rules', run: checkDependencies },
   toolStep('lint', 'oxlint'),
   typeCheck('types', '.'),
-  toolStep('unused code', 'knip', ['--no-progress']),
+  shortProgram('unused code', toolPath('knip'), '--no-progress'),
   ...browserChecks,
   typeCheck('types of the web pages', 'apps/web'),
   toolStep('format', 'biome', ['format', '.']),
