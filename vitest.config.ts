@@ -100,7 +100,7 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           include: unitFolders.map((folder) => `${folder}/**/*.test.ts`),
-          setupFiles: ['./tests/property-seed.ts'],
+          setupFiles: ['./tests/property-seed.ts', './tests/share-compiled-modules.ts'],
           testTimeout: 120_000,
           hookTimeout: 180_000,
         },
