@@ -6,4 +6,4 @@ resources: [strimzi, ticketing]
 images:
   - name: seatlog-ticketing
     newName: registry.example.com/seatlog-ticketing
-    newTag: 0.11.0
+    newTag: 0.12.0

@@ -22,4 +22,4 @@ resources: [../kafka/strimzi, ticketing]
 images:
   - name: seatlog-ticketing
     newName: registry.example.com/seatlog-ticketing
-    newTag: 0.11.0
+    newTag: 0.12.0
