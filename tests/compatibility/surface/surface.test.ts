@@ -124,7 +124,7 @@ describe('of a running system,', () => {
   });
 });
 
-/** The labels of services appear only with traffic. Their metrics of Node.js belong to prom-client. */
+/** The labels of services appear only with traffic. Their metrics of Node.js belong to the client of Prometheus. */
 function metricsOf(text: string, isBroker: boolean): string[] {
   const types = text.match(/(?<=^# TYPE ).*/gm) ?? [];
   if (!isBroker) return types.filter((type) => !/^(nodejs|process)_/.test(type));

@@ -23,9 +23,9 @@ export class QueueMetrics {
       'Orders per second for which all open queues together admit buyers, after everything that lowers the pace of the shop',
       () => log.rooms.shop.lastPace?.perSecond ?? Number.NaN,
     );
-    type Collect = (gauge: Gauge, event: string, queue: Queue | undefined) => void;
+    type Collect = (gauge: Gauge<string>, event: string, queue: Queue | undefined) => void;
     const addGauge = (name: string, help: string, collect: Collect, labelNames = ['event']): void => {
-      const gauge: Gauge = new Gauge({
+      const gauge: Gauge<string> = new Gauge({
         name,
         help,
         labelNames,

@@ -1,10 +1,18 @@
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { negotiate } from '@fastify/accept-negotiator';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { acceptsEncoding } from './accepted-encoding.ts';
 
 const compress = promisify(gzip);
+
+/** Ignores `*`, for which the library would choose an encoding that the same header refuses. */
+export function chooseEncoding<Name extends string>(
+  headers: FastifyRequest['headers'],
+  offered: Name[],
+): Name | undefined {
+  return negotiate(headers['accept-encoding']?.toLowerCase().replaceAll('*', '') ?? '', offered) ?? undefined;
+}
 
 /** JSON that is encoded once and sent to many clients. */
 export interface JsonText {
@@ -30,7 +38,7 @@ export function respondWithJson(text: JsonText, { method, headers }: FastifyRequ
     // A 304 may state only the length of the full response. For HEAD, Fastify always states a length, and drops the body.
     if (method !== 'HEAD') return undefined;
   }
-  if (!acceptsEncoding(headers, 'gzip')) return text.plain;
+  if (chooseEncoding(headers, ['gzip']) === undefined) return text.plain;
   void reply.header('content-encoding', 'gzip');
   return text.gzip;
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock } from '@seatlog/runtime';
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, Histogram, type LabelValues, Registry } from '@prometheus-io/client';
 
 export { Counter, Gauge, Histogram, Registry };
 
@@ -21,6 +21,9 @@ const SOCKET_GAUGES = [
 /** Such a gauge keeps its value for this multiple of the time that it took to collect, up to `maxMs`. */
 const REUSE = { factor: 2000, maxMs: 15_000 };
 
+/** Default metrics of the library that no service offers, because every metric is promised for good. */
+const UNPROMISED = ['nodejs_eventloop_utilization_summary', 'nodejs_eventloop_utilization_histogram'];
+
 /** Measures its process from the first scrape on, because sampling the event loop wakes it a hundred times per second. */
 class ProcessRegistry extends Registry {
   #started: Promise<void> | undefined;
@@ -33,7 +36,8 @@ class ProcessRegistry extends Registry {
   #start(): Promise<void> {
     const { user, system } = process.cpuUsage();
     collectDefaultMetrics({ register: this });
-    // prom-client counts CPU time only from this call on.
+    for (const name of UNPROMISED) this.removeSingleMetric(name);
+    // The library counts CPU time only from this call on.
     for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
       (this.getSingleMetric(`process_${name}_seconds_total`) as Counter).inc(micros / 1e6);
     for (const name of SOCKET_GAUGES) {
@@ -86,7 +90,7 @@ export function addLabelledGauge<Label extends string>(
     const series = await read().catch(() => null);
     if (series === null) return;
     gauge.reset();
-    for (const [labels, value] of series) gauge.set(labels, value);
+    for (const [labels, value] of series) gauge.set(labels as LabelValues<Label>, value);
   };
   const gauge: Gauge<Label> = new Gauge({ ...description, collect, registers: [registry] });
 }

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { LRUCache } from 'lru-cache';
-import { acceptsEncoding } from './accepted-encoding.ts';
+import { chooseEncoding } from './json-text.ts';
 
 const NOT_BUILT = `The pages have not been built. Run this command, then reload:
 
@@ -113,7 +113,8 @@ export class Pages {
 }
 
 function send(reply: FastifyReply, file: EncodedFile): void {
-  const encoding = ENCODINGS.find((name) => file[name] !== null && acceptsEncoding(reply.request.headers, name));
+  const available = ENCODINGS.filter((name) => file[name] !== null);
+  const encoding = chooseEncoding(reply.request.headers, available);
   if (encoding !== undefined) void reply.header('content-encoding', encoding);
   void reply
     .headers(file.headers)

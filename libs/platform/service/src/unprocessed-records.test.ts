@@ -20,7 +20,7 @@ it('T7: counts every skipped record, and logs a newer one even during a flood of
     [{ cause: 'Upgrade.' }, 'skipping a record of a newer release in flooded'],
   ]);
   const { values } = await unprocessedRecords.get();
-  expect(values.find(({ labels }) => labels.topic === 'flooded')?.value).toBe(3);
+  expect(values.find(({ labels }) => 'topic' in labels && labels.topic === 'flooded')?.value).toBe(3);
 });
 
 it('T20: names the record and the remedy if the reader needs a newer record', () => {
