@@ -7,35 +7,38 @@ import { repositoryRoot } from '@seatlog/local-stack';
 import ts from 'typescript';
 import { searchSources } from './programs.ts';
 
-/** The type that a command prints, or the function whose result it prints. Found by name, wherever it is declared. */
-const OUTPUTS = {
-  'audit --json': 'auditOutput',
-  'bench broker': 'BrokerReport',
-  'bench codec': 'codecOutput',
-  'bench database': 'DatabaseReport',
-  'bench footprint': 'FootprintReport',
-  'bench log': 'logOutput',
-  'bench route': 'RouteReport',
-  'bench sdk': 'SdkReport',
-  'bench generator': 'GeneratorReport',
-  'demo --smoke': 'smokeOutput',
-  'seatlog consume --json': 'recordDocument',
-  'seatlog events apply --json': 'EventsApplyOutput',
-  'seatlog events cancel --json': 'EventsCancelOutput',
-  'seatlog events list --json': 'EventsListOutput',
-  'seatlog events show --json': 'EventsShowOutput',
-  'seatlog lab drill': 'drillOutput',
-  'seatlog lab replay findings': 'expectEqual',
-  'seatlog lab replay lost-acks1': 'LostAcks1',
-  'seatlog lab replay min-isr': 'MinIsr',
-  'seatlog lab replay parked-fetch': 'ParkedFetch',
-  'seatlog lab replay stopped-follower': 'StoppedFollower',
-  'seatlog lab replay too-slow': 'TooSlow',
-  'seatlog lab run --dry-run --json': 'Plan',
-  'seatlog lab run --json': 'LabEvent',
-  'seatlog lab spike': 'spikeOutput',
-  'seatlog load --target': 'loadOutput',
-  'seatlog load compare': 'LoadComparison',
+/** The file and the name of the type that a command prints, or of the function whose result it prints. */
+const OUTPUTS: Readonly<Record<string, readonly [file: string, name: string]>> = {
+  'audit --json': ['load-tests/deprecated.ts', 'auditOutput'],
+  'bench broker': ['benchmarks/broker.ts', 'BrokerReport'],
+  'bench codec': ['benchmarks/deprecated.ts', 'codecOutput'],
+  'bench database': ['benchmarks/database.ts', 'DatabaseReport'],
+  'bench footprint': ['benchmarks/footprint.ts', 'FootprintReport'],
+  'bench log': ['benchmarks/deprecated.ts', 'logOutput'],
+  'bench route': ['benchmarks/route.ts', 'RouteReport'],
+  'bench sdk': ['benchmarks/sdk.ts', 'SdkReport'],
+  'bench generator': ['benchmarks/generator.ts', 'GeneratorReport'],
+  'demo --smoke': ['apps/demo/src/deprecated.ts', 'smokeOutput'],
+  'seatlog consume --json': ['apps/cli/src/records/record-formats.ts', 'recordDocument'],
+  'seatlog events apply --json': ['apps/cli/src/sale/run-events.ts', 'EventsApplyOutput'],
+  'seatlog events cancel --json': ['apps/cli/src/sale/cancel-event.ts', 'EventsCancelOutput'],
+  'seatlog events list --json': ['apps/cli/src/sale/run-events.ts', 'EventsListOutput'],
+  'seatlog events show --json': ['apps/cli/src/sale/run-events.ts', 'EventsShowOutput'],
+  'seatlog lab drill': ['load-tests/deprecated.ts', 'drillOutput'],
+  'seatlog lab replay findings': ['load-tests/levels/replay/experiment.ts', 'expectEqual'],
+  'seatlog lab replay lost-acks1': ['load-tests/levels/replay/experiments/lost-acks1.ts', 'LostAcks1'],
+  'seatlog lab replay min-isr': ['load-tests/levels/replay/experiments/min-isr.ts', 'MinIsr'],
+  'seatlog lab replay parked-fetch': ['load-tests/levels/replay/experiments/parked-fetch.ts', 'ParkedFetch'],
+  'seatlog lab replay stopped-follower': [
+    'load-tests/levels/replay/experiments/stopped-follower.ts',
+    'StoppedFollower',
+  ],
+  'seatlog lab replay too-slow': ['load-tests/levels/replay/experiments/too-slow.ts', 'TooSlow'],
+  'seatlog lab run --dry-run --json': ['load-tests/engine/plan/plan.ts', 'Plan'],
+  'seatlog lab run --json': ['load-tests/engine/run-folder/events.ts', 'LabEvent'],
+  'seatlog lab spike': ['apps/cli/src/sale/run-load.ts', 'spikeOutput'],
+  'seatlog load --target': ['apps/cli/src/sale/run-load.ts', 'loadOutput'],
+  'seatlog load compare': ['load-tests/report/compare-loads.ts', 'LoadComparison'],
 };
 
 /** All other commands print their results with `context.result(name, data, …)`. */
@@ -43,9 +46,8 @@ const RESULT_CALL = 'context.result';
 const MAX_DEPTH = 8;
 
 export function jsonKeys(): string[] {
-  const commands = new Map(Object.entries(OUTPUTS).map(([command, name]) => [name, command]));
-  const declaration = `^(export )?((interface|type) (${[...commands.keys()].join('|')}) |function (${[...commands.keys()].join('|')})\\()`;
-  const files = searchSources(`${declaration}|${RESULT_CALL}\\(`).map((file) => join(repositoryRoot, file));
+  const callers = searchSources(`${RESULT_CALL}\\(`);
+  const files = [...callers, ...Object.values(OUTPUTS).map(([file]) => file)].map((file) => join(repositoryRoot, file));
   const { config } = ts.readConfigFile(join(repositoryRoot, 'tsconfig.base.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, repositoryRoot);
   const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
@@ -77,16 +79,23 @@ export function jsonKeys(): string[] {
       for (const one of name?.isUnion() ? name.types : [name]) {
         if (one?.isStringLiteral() && data !== undefined) addKeys(`seatlog ${one.value}: `, data);
       }
-    } else if (ts.isFunctionDeclaration(node) || ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) {
-      const command = commands.get(node.name?.text ?? '');
-      if (command !== undefined) {
-        const type = checker.getTypeAtLocation(node);
-        addKeys(`${command}: `, type.getCallSignatures()[0]?.getReturnType() ?? type);
-      }
     }
     ts.forEachChild(node, visit);
   }
 
-  for (const file of files) visit(program.getSourceFile(file) as ts.SourceFile);
+  const sourceOf = (file: string): ts.SourceFile | undefined => program.getSourceFile(join(repositoryRoot, file));
+  for (const file of callers) visit(sourceOf(file) as ts.SourceFile);
+  for (const [command, [file, name]] of Object.entries(OUTPUTS)) {
+    const declaration = sourceOf(file)?.statements.find((node) => declares(node, name));
+    if (declaration === undefined) throw new Error(`${file} does not declare ${name}. Update ${import.meta.filename}`);
+    const type = checker.getTypeAtLocation(declaration);
+    addKeys(`${command}: `, type.getCallSignatures()[0]?.getReturnType() ?? type);
+  }
   return entries;
+}
+
+function declares(node: ts.Node, name: string): boolean {
+  const isDeclaration =
+    ts.isFunctionDeclaration(node) || ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);
+  return isDeclaration && node.name?.text === name;
 }
