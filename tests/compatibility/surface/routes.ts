@@ -1,4 +1,4 @@
-/** Lists the HTTP routes of the services for the reference. */
+/** Lists the HTTP routes of the services for the reference and the pins. */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
@@ -57,4 +57,21 @@ export function brokerRoutes(): string[][] {
     if (response === undefined) throw new Error(`Describe the route "${resource}" in ${import.meta.filename}`);
     return [`\`GET /partitions/:topic/:partition/${resource}${resource === 'segments' ? '' : '?offset='}\``, response];
   });
+}
+
+/** Service and route, for the services that have no OpenAPI document. */
+export function routeEntries(): string[] {
+  const unquoted = (rows: string[][]): string[] => rows.map(([route = '']) => route.replaceAll('`', ''));
+  const ofLab = read('load-tests/server/lab-routes.ts').matchAll(/routes\.(get|post|put|patch|delete)\(\s*'(.*?)'/g);
+  const ofNode = read('libs/broker/server/src/http/http-endpoints.ts').matchAll(/(?:case|pathname ===) '(\/.*?)'/g);
+  const routes = {
+    broker: [...Array.from(ofNode, ([, path]) => `GET ${path}`), ...unquoted(brokerRoutes())],
+    console: [
+      ...unquoted(controllerRoutes('console')),
+      ...Array.from(ofLab, ([, method = '', path]) => `${method.toUpperCase()} /api${path}`),
+    ],
+    'event-statistics': unquoted(controllerRoutes('event-statistics')),
+    'seat-projector': unquoted(controllerRoutes('seat-projector')),
+  };
+  return Object.entries(routes).flatMap(([service, ofService]) => ofService.map((route) => `${service} ${route}`));
 }

@@ -15,6 +15,7 @@ import { MetricDescriptions, UPDATE_METRICS } from './metrics-page.ts';
 import { openApiEntries } from './openapi.ts';
 import { checkPin, pinnedLines, pinPath, surfaceOf } from './pin.ts';
 import { programs, PROVISIONING_PATHS, run } from './programs.ts';
+import { routeEntries } from './routes.ts';
 import { variables } from './variables.ts';
 
 const checkLines = (name: string, entries: Iterable<string>) => checkPin(pinPath(name), surfaceOf(entries));
@@ -62,6 +63,8 @@ it.each(PROVISIONING_PATHS)('%s is the provisioning program', async (path) => {
 it('environment variables are pinned', () => checkLines('variables.txt', variables(pinnedLines('variables.txt'))));
 
 it('the keys of JSON output are pinned', () => checkLines('json-keys.txt', jsonKeys()));
+
+it('the routes outside the OpenAPI document are pinned', () => checkLines('routes.txt', routeEntries()));
 
 // A database refuses a migration whose checksum differs from the one that it has applied. Add a new one instead.
 it('no migration has been edited', () =>
