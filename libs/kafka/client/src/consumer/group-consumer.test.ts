@@ -22,6 +22,36 @@ describe('consumer in a group', () => {
     expect(cluster.group.offsets.get('t-0')).toBe(10);
   });
 
+  it.each([
+    ['no committed offset', null],
+    ['a committed offset that is out of range', 50],
+  ])('K13: leaves a failed record to the next owner, with `latest` and %s', async (_name, committed) => {
+    const { mockTime, cluster, client, write } = createHarness();
+    const member = { ...MEMBER, autoOffsetReset: 'latest' } as const;
+    await write(numbered(0, 3));
+    if (committed !== null) cluster.group.offsets.set('t-0', committed);
+    const handler = () => Promise.reject(new Error('the store is unreachable'));
+    const failure = client.consumer(member).run({ handler }).catch(String);
+    await mockTime.advance(500);
+    await write(numbered(3, 4));
+    expect(await mockTime.until(failure)).toContain('unreachable');
+    expect(cluster.group.offsets.get('t-0')).toBe(3);
+    expect((await mockTime.until(client.consumer(member).batches().next())).value?.firstOffset).toBe(3);
+  });
+
+  it.each([
+    ['commits', { autoCommitIntervalMs: 1000 }, 3],
+    ['does not commit', {}, undefined],
+  ])('%s its start at the end of the log, with the options %j', async (_name, options, committed) => {
+    const { mockTime, cluster, client, write } = createHarness();
+    await write(numbered(0, 3));
+    const consumer = client.consumer({ ...MEMBER, autoOffsetReset: 'latest', ...options });
+    void consumer.batches().next();
+    await mockTime.advance(5000);
+    expect(consumer.lag()).toMatchObject([{ position: 3 }]);
+    expect(cluster.group.offsets.get('t-0')).toBe(committed);
+  });
+
   /** The group has committed offset 5, which it has read from a leader that this consumer's broker does not know yet. */
   function behindNewerLeader(autoOffsetReset: 'earliest' | 'latest' | 'none') {
     const harness = createHarness({ brokerCount: 3 });

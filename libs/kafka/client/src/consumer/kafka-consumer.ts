@@ -92,9 +92,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     this.#progress = new ProgressMonitor(ports.clock, settings.stallTimeoutMs ?? settings.maxPollIntervalMs);
     this.#commits = new OffsetCommits(cluster, settings, {
       send: (offsets, readers) => this.#sendCommit(offsets, readers),
-      onError: (error) => {
-        this.#lastError = error;
-      },
+      onError: (error) => void (this.#lastError = error),
     });
     this.#fetcher = new Fetcher(cluster, settings, `${purpose}-fetch`, {
       onRecords: () => this.#loop.wake(),
@@ -141,6 +139,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       offsets === null ? null : new Committer(offsets, this.#session, settings.groupInstanceId, cluster.settings);
     this.#offsetFetcher = new OffsetFetcher(cluster, settings, offsets, () => this.#fetcher.readers, {
       onPositioned: () => this.#fetcher.pump(),
+      onResetToEnd: (reader, offset) => this.#commits.onResetToEnd(reader, offset),
       onError: (error) => this.#fail(error),
     });
   }

@@ -2,7 +2,7 @@
  * Decides when a consumer commits. Besides the commits that the application requests, there are due offsets, which are
  * committed in the background, before a revocation and at the end:
  *
- * - With automatic commits, the offsets after processed records, and the targets of seeks.
+ * - With automatic commits, the offsets after processed records, the targets of seeks, and a start at the end of the log.
  * - In any case, the position after markers and aborted records if all records before them are committed. The loop gets
  *   no batch for them, so it could not commit them itself.
  *
@@ -74,6 +74,11 @@ export class OffsetCommits {
     if (!this.#isAutomatic || offset === null) this.#due.delete(reader);
     else if (inProgress === undefined || offset <= inProgress.firstOffset) this.#setDue(reader, at(reader, offset));
     else if (inProgress.processedCount !== null) this.onProgress(inProgress);
+  }
+
+  /** Without this commit, the next owner would start at a later end, and skip the records in between (K13). */
+  onResetToEnd(reader: PartitionReader, offset: number): void {
+    if (this.#isAutomatic) this.#setDue(reader, at(reader, offset));
   }
 
   /** Makes the position due if only markers and aborted records lie between it and the committed or due offset. */

@@ -19,13 +19,19 @@ import { partitionKey } from './partition-sets.ts';
 /** Time limit of an attempt in milliseconds. */
 const ATTEMPT_TIMEOUT_MS = 30_000;
 
+export interface PositionListener {
+  onPositioned(): void;
+  /** The reader begins at `offset`, which is the present end of its log. */
+  onResetToEnd(reader: PartitionReader, offset: number): void;
+  onError(error: KafkaClientError): void;
+}
+
 export class OffsetFetcher {
   readonly #cluster: Cluster;
   readonly #settings: ConsumerSettings;
   readonly #offsets: GroupOffsets | null;
   readonly #readers: () => readonly PartitionReader[];
-  readonly #onPositioned: () => void;
-  readonly #onError: (error: KafkaClientError) => void;
+  readonly #listener: PositionListener;
   #isRunning = false;
   #isClosed = false;
 
@@ -34,14 +40,13 @@ export class OffsetFetcher {
     settings: ConsumerSettings,
     offsets: GroupOffsets | null,
     readers: () => readonly PartitionReader[],
-    listener: { readonly onPositioned: () => void; readonly onError: (error: KafkaClientError) => void },
+    listener: PositionListener,
   ) {
     this.#cluster = cluster;
     this.#settings = settings;
     this.#offsets = offsets;
     this.#readers = readers;
-    this.#onPositioned = listener.onPositioned;
-    this.#onError = listener.onError;
+    this.#listener = listener;
   }
 
   /** Starts the lookup for partitions whose position is missing or must be validated. */
@@ -63,18 +68,18 @@ export class OffsetFetcher {
       try {
         await this.#updatePositions();
         failures = 0;
-        this.#onPositioned();
+        this.#listener.onPositioned();
       } catch (cause) {
         const error = asClientError(cause);
         if (this.#isClosed) return;
         if (!error.retriable) {
-          this.#onError(error);
+          this.#listener.onError(error);
           return;
         }
         failures += 1;
         // A leader may have stopped. The partitions of other leaders do not wait for its successor.
         this.#cluster.requestRefresh();
-        this.#onPositioned();
+        this.#listener.onPositioned();
         publishRetry(settings.clientId, 'position', error.code, failures);
         await backOff(settings, failures, { deadline: Infinity });
       }
@@ -137,7 +142,9 @@ export class OffsetFetcher {
     const results = await lookUpOffsets(this.#cluster, queries, this.#settings.readCommitted, this.#limit());
     results.forEach(({ offset }, index) => {
       const reader = readers[index] as PartitionReader;
-      if (reader.seekCount === seekCount[index]) reader.seek({ type: 'offset', offset, leaderEpoch: -1 });
+      if (reader.seekCount !== seekCount[index]) return;
+      reader.seek({ type: 'offset', offset, leaderEpoch: -1 });
+      if (queries[index]?.timestamp === LATEST_TIMESTAMP) this.#listener.onResetToEnd(reader, offset);
     });
   }
 
