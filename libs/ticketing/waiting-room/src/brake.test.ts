@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Brake } from './brake.ts';
 import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
 
 const CAPACITY = 30;
@@ -50,6 +51,31 @@ it.each([12, 120])('L18: nobody is refused at three times a good pace, with %i s
   expect(sale.limits).toContain('api');
   expect(sale.wait('basket', 1)).toBeLessThan(6);
   expect(sale.wait('turn', 1)).toBeLessThan(12);
+});
+
+describe('after 20 slow seconds', () => {
+  /** Returns the highest pace ten quick seconds later. The shop serves all that is wanted, up to `CAPACITY`. */
+  function paceAfter(wantedWhileSlow: (second: number) => number, wantedLater: number): number {
+    const brake = new Brake();
+    for (let second = 0; second < 30; second += 1) {
+      const wanted = second < 20 ? wantedWhileSlow(second) : wantedLater;
+      brake.adjust({ seconds: 1, wanted, served: Math.min(wanted, CAPACITY), slowPart: second < 20 ? 'api' : null });
+    }
+    return Math.min(wantedLater, brake.current.perSecond);
+  }
+
+  it.each([
+    ['a small event', () => 2, 160],
+    ['a larger one', () => 40, 160],
+    ['an event with the automatic pace', () => 160, 500],
+    ['a small event that was left when a large one paused', (second: number) => (second < 10 ? 160 : 2), 160],
+  ])('L18, Q14: the pace of %s does not limit a far larger sale', (_name, wantedWhileSlow, wanted) => {
+    expect(paceAfter(wantedWhileSlow, wanted)).toBe(wanted);
+  });
+
+  it.each([80, 100, 150])('L18: an overload at a pace of 100 still limits a pace of %i', (wanted) => {
+    expect(paceAfter(() => 100, wanted)).toBeLessThan(1.2 * CAPACITY);
+  });
 });
 
 it('Q5: admits nobody while the workers stand still', () => {

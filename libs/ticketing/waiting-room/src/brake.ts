@@ -26,6 +26,11 @@ const DECREASE = 0.15;
 const DOUBLING_TIME = 4;
 /** An overloaded shop can look quick for a moment. So in each quick second, the brake lets go only by this factor. */
 const RELEASE_FACTOR = 2;
+/**
+ * The ceiling starts at the pace that was wanted during the overload, which may be the low setting of a small event. It says
+ * nothing about a sale that wants more than this multiple of that pace.
+ */
+const MAX_GROWTH_OF_WANTED = 2;
 /** An overloaded API reports late. One report counts for at most so many seconds, because a gap can also be an idle time. */
 const MAX_SECONDS_PER_REPORT = 2;
 const RELEASED: LimitedPace = { perSecond: Infinity, limit: 'api' };
@@ -49,8 +54,11 @@ export class Brake {
   #slowSeconds = 0;
   /** The length of all overloads since the ceiling was last released. */
   #overloadedSeconds = 0;
+  /** The wanted pace from which the ceiling has fallen. */
+  #startOfCeiling = Infinity;
 
   adjust(report: Report): void {
+    if (report.wanted > MAX_GROWTH_OF_WANTED * this.#startOfCeiling) this.forgetOverload();
     const counted = { ...report, seconds: Math.min(report.seconds, MAX_SECONDS_PER_REPORT) };
     const cap = report.slowPart === null ? this.#whileQuick(counted) : this.#whileSlow(counted, report.slowPart);
     this.current = cap.perSecond < this.ceiling.perSecond ? cap : this.ceiling;
@@ -60,6 +68,7 @@ export class Brake {
   forgetOverload(): void {
     this.ceiling = RELEASED;
     this.#overloadedSeconds = 0;
+    this.#startOfCeiling = Infinity;
   }
 
   #whileQuick({ seconds, served, wanted }: Report): LimitedPace {
@@ -74,6 +83,7 @@ export class Brake {
     this.#slowSeconds += seconds;
     if (this.#slowSeconds >= OVERLOAD_SECONDS) {
       this.#overloadedSeconds += seconds;
+      if (wanted < this.ceiling.perSecond) this.#startOfCeiling = wanted;
       const lowered = Math.min(wanted, this.ceiling.perSecond) - DECREASE * served * seconds;
       this.ceiling = { perSecond: Math.max(CATCH_UP_SHARE * served, lowered), limit };
     }
