@@ -43,10 +43,13 @@ export interface Trial {
   readonly lostAccess: readonly string[];
 }
 
-/** Changes nothing. */
-export async function tryDump(programs: PostgresPrograms, dump: DumpFile, target: TargetDatabase): Promise<Trial> {
-  // In a schema of its own, the trial locks nothing that the shop uses.
-  const schema = target.mayCreateSchema ? `seatlog_check_${randomBytes(6).toString('hex')}` : target.schema;
+/** Changes nothing. By default, the trial has a schema of its own, where it locks nothing that the shop uses. */
+export async function tryDump(
+  programs: PostgresPrograms,
+  dump: DumpFile,
+  target: TargetDatabase,
+  schema = `seatlog_check_${randomBytes(6).toString('hex')}`,
+): Promise<Trial> {
   const decide: Load['decide'] = () => Promise.resolve('ROLLBACK');
   const after: Load['after'] = (transfer) => sqlAfterRestore(transfer) + CONTENTS_SCRIPT;
   const { lines, messages } = await load(programs, dump, target, { schema, after, decide });

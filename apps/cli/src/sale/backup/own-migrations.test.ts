@@ -88,11 +88,31 @@ it('runs other migrations in place of the present tables, where they mean what t
   expect(await state()).toEqual([{ name: 'Ann', cup: 'large', notes: 2, copies: [] }]);
 });
 
+const createIf = (condition: string, object: string): string =>
+  `DO $$ BEGIN IF ${condition} THEN CREATE ${object}; END IF; END $$`;
+const GUARDED_TABLE = createIf("to_regclass('straws') IS NULL", 'TABLE straws ()');
+
+it('reports no loss of access for objects that a migration creates only if they are missing', async () => {
+  const { sql, restore, state } = await forkWith([
+    createIf("NOT EXISTS (SELECT FROM pg_type WHERE typname = 'size')", "TYPE size AS ENUM ('large')"),
+    "ALTER TABLE contacts ADD cup size DEFAULT 'large'",
+    GUARDED_TABLE,
+  ]);
+  await sql('INSERT INTO straws SELECT');
+  expect(await restore('--check')).toMatchObject({ code: 0, stderr: expect.stringContaining('the shop waits') });
+  expect(await state()).toMatchObject([{ name: 'Bob' }]);
+  expect(await restore()).toMatchObject({ code: 0 });
+  expect(await state()).toMatchObject([{ name: 'Ann', cup: 'large' }]);
+  expect(await sql('TABLE straws')).toEqual([]);
+});
+
 it.for([
   ['fails on the rows of the backup', "ALTER TABLE contacts ADD CHECK (name = 'Bob')", /9002-cups.sql failed: check/],
   ['writes elsewhere', "INSERT INTO crm.notes SELECT; ALTER TYPE size ADD VALUE 'x'; COMMIT; SELECT", /outside/],
   ['defines something elsewhere', 'CREATE OR REPLACE FUNCTION crm.one() RETURNS integer RETURN 1', /outside/],
   ['looks for a column', addIfMissing('straw'), /catalogs/],
+  ['looks for a table', GUARDED_TABLE, /catalogs/],
+  ['looks for a type', createIf("to_regtype('lid') IS NULL", 'DOMAIN lid AS text'), /catalogs/],
 ] as const)('changes nothing if a migration in the copy %s', async ([, file, reason]) => {
   const { restore, state } = await forkWith([...NEED_COMMITS, file]);
   const before = await state();

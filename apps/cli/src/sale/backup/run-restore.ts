@@ -23,7 +23,7 @@ import { checkPgDump, dumpTables } from './run-backup.ts';
 import { readContents, type ShopContents } from './shop-contents.ts';
 import { checkReplaceable, describeDatabase, type TargetDatabase } from './target-database.ts';
 import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
-import { obstacleToCopy, upgradeDump, WITHOUT_OWN_MIGRATIONS } from './upgrade-dump.ts';
+import { obstacleToCopy, seesPresentShop, upgradeDump, WITHOUT_OWN_MIGRATIONS } from './upgrade-dump.ts';
 
 interface RestoreOptions {
   readonly check?: true;
@@ -100,11 +100,19 @@ function lockSchema({ context, shop }: Restore): Promise<MigrationSession> {
 }
 
 async function runTrial(restore: Restore): Promise<Trial> {
+  const { target, programs, dump } = restore;
+  if (!target.mayCreateSchema) return tryInPlace(restore, 'This user cannot create a schema');
+  const trial = await tryDump(programs, dump, target);
+  // An object that a migration has skipped cannot get its owner, which looks like a loss of access.
+  const isInDoubt = trial.lostAccess.length > 0 && seesPresentShop(restore);
+  return isInDoubt ? tryInPlace(restore, 'Your migrations can see the present tables') : trial;
+}
+
+async function tryInPlace(restore: Restore, reason: string): Promise<Trial> {
   const { context, target, programs, dump } = restore;
-  if (target.mayCreateSchema) return tryDump(programs, dump, target);
-  context.note('This user cannot create a schema, so the shop waits during the check.');
+  context.note(`${reason}, so the shop waits during the check.`);
   await using _session = await lockSchema(restore);
-  return await tryDump(programs, dump, target);
+  return await tryDump(programs, dump, target, target.schema);
 }
 
 async function tryUpgradedDump(restore: Restore, failure: unknown): Promise<Trial> {

@@ -17,8 +17,14 @@ import { quoteName, type TargetDatabase } from './target-database.ts';
 export const WITHOUT_OWN_MIGRATIONS =
   'nothing has changed; restore the backup into an empty database without your newer migrations, provision that with them, and restore a backup of the result';
 
-/** A file that asks whether a column exists would find that of the shop, and skip its work on the copy. */
-const READS_CATALOGS = /\b(information_schema|pg_(attribute|class|constraint|enum|index|proc|tables|trigger|views))/i;
+/** The ways to ask whether a part of a schema exists. Those for roles, extensions and schemas give the same answer in a copy. */
+const CATALOGS = [
+  'information_schema',
+  'pg_(attrdef|attribute|class|constraint|depend|description|enum|index|indexes|inherits|matviews|policies|policy|proc)',
+  'pg_(range|rewrite|rules|sequences?|stat_(all|user)_\\w+|statistic_ext|tables|trigger|type|views)',
+  'to_reg(class|proc|procedure|type)',
+];
+const READS_CATALOGS = new RegExp(`\\b(${CATALOGS.join('|')})\\b`, 'i');
 
 interface Upgrade {
   readonly shop: { readonly databaseUrl: string };
@@ -27,12 +33,17 @@ interface Upgrade {
   readonly dump: DumpFile;
 }
 
+/** Whether a migration in another schema could find an object of the present shop, and therefore skip its work. */
+export function seesPresentShop({ target, dump }: Upgrade): boolean {
+  return target.isShop && dump.migrations.pending.some((each) => isOwnMigration(each) && READS_CATALOGS.test(each.sql));
+}
+
 /** Returns why the dump cannot be migrated in a copy, or null if it can. */
-export function obstacleToCopy({ target, dump }: Upgrade): string | null {
+export function obstacleToCopy(upgrade: Upgrade): string | null {
+  const { target } = upgrade;
   if (!target.mayCreateSchema) return 'this user cannot create a schema';
   if (target.publishesAllTables) return 'a publication of all tables would send it to its subscribers';
-  const readsCatalogs = dump.migrations.pending.some((each) => isOwnMigration(each) && READS_CATALOGS.test(each.sql));
-  return target.isShop && readsCatalogs ? "they read PostgreSQL's catalogs, which also list the present tables" : null;
+  return seesPresentShop(upgrade) ? "they read PostgreSQL's catalogs, which also list the present tables" : null;
 }
 
 /** Returns a dump without pending migrations. The tables of the shop stay as they are. */
