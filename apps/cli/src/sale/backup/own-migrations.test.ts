@@ -55,6 +55,7 @@ async function forkWith(files: readonly string[]) {
   await migrate(url.href);
   return {
     ...{ sql, user, database },
+    backUp: () => runSeatlog(['backup', join(folder, 'newer.dump')], { env }),
     restore: (flag = '--yes') =>
       runSeatlog(['restore', join(folder, 'older.dump'), flag, '--save-to', folder], { env }),
     state: () =>
@@ -118,6 +119,16 @@ it.for([
   const before = await state();
   expect(await restore()).toMatchObject({ code: 2, stderr: expect.stringMatching(reason) });
   expect(await state()).toEqual(before);
+});
+
+it('backs up and restores beside an extension with a table that the user may not read', async () => {
+  const { sql, backUp, restore, state } = await forkWith(["ALTER TABLE contacts ADD cup text DEFAULT 'large'"]);
+  // This is what pg_extension_config_dump does in the script of an extension. pg_dump then wants the table's rows.
+  await sql(`CREATE EXTENSION citext; CREATE TABLE settings (name text); ALTER EXTENSION citext ADD TABLE settings;
+    UPDATE pg_extension SET extconfig = ARRAY['settings'::regclass::oid], extcondition = '{""}' WHERE extname = 'citext'`);
+  expect(await backUp()).toMatchObject({ code: 0, stderr: expect.stringMatching(/leaves out .*: settings/) });
+  expect(await restore()).toMatchObject({ code: 0, stdout: expect.stringContaining('To undo this') });
+  expect(await state()).toMatchObject([{ name: 'Ann' }]);
 });
 
 it('says why it cannot make a copy', async () => {

@@ -12,7 +12,7 @@ export interface TargetDatabase {
   readonly tables: readonly string[];
   /** Whether they are Seatlog's. */
   readonly isShop: boolean;
-  /** The rest of the schema's tables, views and sequences, except those of extensions. */
+  /** The rest of the schema's tables, views and sequences, including those of extensions. */
   readonly otherTables: readonly string[];
   readonly hasTypesOrFunctions: boolean;
   /** Those that publish a table of the shop. */
@@ -34,7 +34,7 @@ const describing = (objects: string): string => `
     ARRAY(
       SELECT relname::text FROM pg_class
       WHERE relnamespace = quote_ident(current_schema())::regnamespace AND relkind IN ('r', 'p', 'f', 'v', 'm', 'S')
-        AND oid NOT IN (SELECT oid FROM own UNION SELECT objid FROM pg_depend WHERE deptype = 'e') ORDER BY relname
+        AND oid NOT IN (SELECT oid FROM own) ORDER BY relname
     ) AS "otherTables",
     EXISTS (SELECT FROM objects WHERE relation IS NULL) AS "hasTypesOrFunctions",
     ARRAY(
