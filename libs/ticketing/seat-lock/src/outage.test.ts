@@ -203,6 +203,20 @@ describe('Redis outage', () => {
     await until(async () => locks.length === 1);
   });
 
+  it('does not start as a user without INFO, which shows whether Redis evicts keys', async () => {
+    await using own = new AsyncDisposableStack();
+    const admin = own.adopt(new Redis(server.url), (each) => each.disconnect());
+    await admin.acl('SETUSER', 'shop', 'on', '>shop', '~*', '+@all', '-@dangerous');
+    const url = Object.assign(new URL(server.url), { username: 'shop', password: 'shop' }).href;
+    const connectAsShop = () => SeatLock.connect({ url, clientName: 'x', lockTtlMs: 1000, commandTimeoutMs: 60_000 });
+    await expect(connectAsShop()).rejects.toMatchObject({
+      code: 'REDIS_REFUSED',
+      message: expect.stringContaining("'info'"),
+    });
+    await admin.acl('SETUSER', 'shop', '+info');
+    expect(await responses(own.adopt(await connectAsShop(), (lock) => lock.close()))).toBe(true);
+  });
+
   it('does not start if Redis evicts keys or is unavailable', async () => {
     const admin = new Redis(server.url);
     await admin.config('SET', 'maxmemory-policy', 'allkeys-lru');
