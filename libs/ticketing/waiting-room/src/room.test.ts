@@ -1,6 +1,7 @@
 import { WHOLE_SHOP } from '@seatlog/booking';
 import { describe, expect, it } from 'vitest';
 import { nextTransition } from './calendar.ts';
+import { CROWD_WINDOW_MS, CrowdWindows } from './crowd.ts';
 import { OLD_QUEUE_MS, TURN_MS } from './queue.ts';
 import type { Rooms } from './rooms.ts';
 import { nextStep, replay, replayRooms } from './testing/replayed-queue.ts';
@@ -85,7 +86,10 @@ it.each(['gala', WHOLE_SHOP])(
     };
     expect([queue.waiting, ...[MINUTE, DAY, 21 * DAY].map(isOpenAt)]).toEqual([0, true, true, true]);
     queue.rooms.apply(pause(false));
-    expect([0, TURN_MS - 1, TURN_MS].map((ms) => isOpenAt(22 * DAY + ms))).toEqual([true, true, false]);
+    // The first rounds call all numbers, so only the time since the pause keeps the queue open after them.
+    expect([0, 1000, 2000].map((ms) => isOpenAt(22 * DAY + ms))).toEqual([true, true, true]);
+    expect([queue.uncalled, queue.unserved]).toEqual([0, 1]);
+    expect([TURN_MS - 1, TURN_MS].map((ms) => isOpenAt(22 * DAY + ms))).toEqual([true, false]);
   },
 );
 
@@ -106,6 +110,13 @@ describe('a clock that is ten minutes ahead', () => {
     const both = heartbeats(DAY, 40).flatMap((record) => [heartbeat(record.at + 10 * MINUTE), record]);
     const { rooms, waiting } = replay(...wrong, ...both);
     expect([waiting, rooms.shop.roundAt, rooms.shop.clock.isDisputed(AHEAD + MINUTE)]).toEqual([1, AHEAD, true]);
+  });
+
+  it('Q15: leaves no count of visitors behind that later ones would add up to a crowd', () => {
+    const windows = new CrowdWindows();
+    windows.open(null, AHEAD).sessions.add('ann');
+    expect(windows.find(null, AHEAD - 1000)?.sessions.size).toBe(1);
+    expect(windows.open(null, DAY)).toMatchObject({ sessions: new Set(), endsAt: DAY + CROWD_WINDOW_MS });
   });
 
   it('Q15: has its early draw repeated at the start', () => {
