@@ -55,7 +55,13 @@ export async function collectProvider(
       if (eventIds?.has(payment.eventId ?? '') ?? true) payments.push(payment);
     }
   } catch (error) {
-    throw new CommandError(`Cannot list the payments of the provider: ${errorMessage(error)}`);
+    if (asked.includes('stripe'))
+      throw new CommandError(`Cannot list the payments of the provider: ${errorMessage(error)}`);
+    // The simulated provider is called through Stripe's SDK, whose messages name Stripe. `detail` is the socket's error.
+    const reason = errorMessage((error as { detail?: unknown }).detail ?? error);
+    throw new CommandError(
+      `Cannot list the payments of the simulated provider: ${reason.replace(/(the )?Stripe( API)?/g, 'the provider')}`,
+    );
   }
   return { asked, notAsked: [...used].filter((name) => !asked.includes(name)), payments, orphansBefore };
 }
