@@ -36,6 +36,7 @@ export type { Attempt } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
 export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
+export { maxOpenFiles } from './engine/machine/network-limits.ts';
 export { checkMachineIsFree } from './engine/runner/machine-lock.ts';
 export { levelOf, planRun, runLab, thresholdNames } from './lab.ts';
 export { detectableDifference } from './engine/statistics/difference.ts';

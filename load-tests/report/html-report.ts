@@ -4,7 +4,7 @@ import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
-import { mainAttempt } from '../engine/statistics/load-figures.ts';
+import { hasFigures, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
 import {
@@ -89,7 +89,7 @@ function simulatedBadge(summary: RunSummary): Content {
 function loadReport(summary: RunSummary, load: LoadPlan): string {
   const { plan } = summary;
   const { type, text, detail } = headline(summary);
-  const attempt = [mainAttempt(summary)].find((main) => main?.status !== 'failed');
+  const attempt = [mainAttempt(summary)].find((main) => main && hasFigures(main));
   const notes = attempt && list(loadNotes(summary, attempt));
   const introduction = html`<p class="badges">${loadBadges[type]} ${simulatedBadge(summary)}</p><h1>${unbrokenFlags(unbrokenUnits(text))}</h1><p class="lead">${withCode(detail)}</p>
     ${attempt && plan.cells.length === 1 && plan.cells[0] && loadSummary(load, plan.cells[0].settings, attempt)}${notes && html`<div class="quiet">${notes}</div>`}<pre>${unbrokenFlags(plan.command)}</pre>`;

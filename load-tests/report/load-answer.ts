@@ -122,7 +122,7 @@ export function loadFindings(
   const orders = plural(verdict.lost?.examined ?? 0, 'order');
   const scope =
     check === undefined
-      ? 'nothing, because the test was interrupted'
+      ? `nothing, because ${attempt.isInterrupted ? 'the test was interrupted' : 'the check could not run'}`
       : check === 'full'
         ? `full audit of ${orders} in PostgreSQL, Redis and the log`
         : `from outside only: the final state of ${orders}, their seats, and the seat map`;

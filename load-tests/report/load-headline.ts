@@ -3,7 +3,7 @@ import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
 import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
 import type { FoundPace, Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
-import { judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
+import { hasFigures, judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { allTakenText } from '../engine/statistics/numbers.ts';
 import { faultLabel, saleLabel, formatMs, formatNumber, formatPercent, formatValue, listOf, plural } from './labels.ts';
 import { refusalCostSentence } from './refusal-cost.ts';
@@ -162,7 +162,10 @@ function resultHeadline(load: LoadPlan, attempt: Attempt | undefined): Headline 
     };
   if (attempt.status === 'failed') {
     const [, cause = '', rest = ''] = /^(.*?(?:\.(?=\s)|$))\s*(.*)$/.exec(attempt.why?.split('\n')[0] ?? '') ?? [];
-    return { type: 'unexpected', text: cause, detail: join('The load test could not run.', rest) };
+    const effect = hasFigures(attempt)
+      ? 'The sale was measured, but could not be checked.'
+      : 'The load test could not run.';
+    return { type: 'unexpected', text: cause, detail: join(effect, rest) };
   }
   const [check] = failedChecks(attempt);
   const ofFans = attempt.rehearsal && rehearsalHeadline(load, attempt, attempt.rehearsal);

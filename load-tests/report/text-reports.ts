@@ -1,6 +1,6 @@
 import { terminalLines, terminalText } from '@seatlog/runtime';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
-import { mainAttempt } from '../engine/statistics/load-figures.ts';
+import { hasFigures, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
 import { fanTable } from './fan-chart.ts';
@@ -80,7 +80,7 @@ function loadParts(summary: RunSummary): { readonly tables: readonly Table[]; re
   const { load, cells } = summary.plan;
   const cell = cells[0];
   const attempt = mainAttempt(summary);
-  if (load === undefined || cell === undefined || attempt === undefined || attempt.status === 'failed')
+  if (load === undefined || cell === undefined || attempt === undefined || !hasFigures(attempt))
     return { tables: [], notes: [] };
   const facts = loadFacts(load, cell.settings, attempt).map(({ label, value, remark }) => [
     label,

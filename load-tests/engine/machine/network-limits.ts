@@ -25,14 +25,18 @@ export function localPorts(read = readSetting): number {
   return first === undefined || last === undefined ? DEFAULT_PORTS : Math.abs(last - first) + 1;
 }
 
-/** How many buyers can have a connection at the same time. Node.js has already raised its limit of open files. */
-export function crowdConnectionLimit(read = readSetting): number {
+/** Of each process. Node.js has already raised its limit as far as it may. */
+export function maxOpenFiles(read = readSetting): number {
   // Otherwise the report asks the resolver for the name of each open socket.
   Object.assign(process.report, { excludeNetwork: true });
   const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft: number | 'unlimited' } } };
   // macOS has a second limit, which `ulimit -n` does not show.
-  const files = Math.min(Number(userLimits?.open_files?.soft) || Infinity, ...read('kern.maxfilesperproc'));
-  return Math.max(1, Math.min(localPorts(read) - RESERVED_PORTS, files - RESERVED_FILES));
+  return Math.min(Number(userLimits?.open_files?.soft) || Infinity, ...read('kern.maxfilesperproc'));
+}
+
+/** How many buyers can have a connection at the same time. */
+export function crowdConnectionLimit(read = readSetting): number {
+  return Math.max(1, Math.min(localPorts(read) - RESERVED_PORTS, maxOpenFiles(read) - RESERVED_FILES));
 }
 
 /** The new connections that wait for a server to accept them. The system drops or resets those that do not fit. */

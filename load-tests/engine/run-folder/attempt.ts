@@ -167,6 +167,8 @@ export interface Measurement {
   readonly shop?: ShopSettings;
   /** The user stopped a load test. It has the figures up to then, and was not checked. */
   readonly isInterrupted?: true;
+  /** Why the check of a load test could not run. The attempt has failed, but keeps its figures. */
+  readonly checkError?: string;
   /** Whether a sale was only checked through the public API, or also in its stores. */
   readonly check?: 'outside' | 'full' | undefined;
   /** The accepted orders of a sale that were not decided when its check ended, and that are not lost. */

@@ -45,7 +45,7 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
   const cpuMs = cpu.sample();
   const machine = stopNoiseMeter();
 
-  const measurement = await trial.evaluate(cpuMs, cpu.peakCores);
+  const { checkError, ...measurement } = await trial.evaluate(cpuMs, cpu.peakCores);
   const signs = new Map([...machineSigns(machine, options.earlierNoise), ...generatorSigns(measurement)]);
   if (options.hasTarget) signs.delete('others');
   const thousands = measurement.counts.acked / 1000;
@@ -54,6 +54,7 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
     ...(signs.size > 0
       ? { status: 'noisy', why: [...signs.values()].join('; ') }
       : { status: measurement.saturated === true ? 'saturated' : 'counted' }),
+    ...(checkError !== undefined && { status: 'failed', why: checkError }),
     signs: [...signs.keys()],
     warmUpSeconds,
     unsteady: settings.fault === 'none' && isUnsteady(series),

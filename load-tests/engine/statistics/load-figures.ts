@@ -114,3 +114,6 @@ export function wasInterrupted({ plan, attempts, isStopped }: Omit<Run, 'capacit
 export function cellsWithoutEffect({ cells }: { readonly cells: readonly Cell[] }): Cell[] {
   return cells.filter(({ attempts }) => attempts.length > 0 && attempts.every(({ fault }) => fault?.noEffect));
 }
+
+/** A failed attempt has figures if only its check has failed. */
+export const hasFigures = ({ status, counts }: Attempt): boolean => status !== 'failed' || counts.offered > 0;

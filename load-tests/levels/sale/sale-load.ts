@@ -1,7 +1,7 @@
 /** Runs the generator in its own process, against the lab's shop or any other. */
 import { addAbortListener } from 'node:events';
 import { programFile } from '@seatlog/local-stack';
-import { abortable, systemSleep } from '@seatlog/runtime';
+import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
 import { curveSchedule } from '../../engine/generator/arrival-schedule.ts';
 import { RemoteObject } from '../../engine/generator/remote-object.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../engine/generator/steady-clock.ts';
@@ -183,7 +183,7 @@ export class SaleLoad implements AsyncDisposable {
     return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate, saleStartsAt));
   }
 
-  /** If the user interrupts the test before the check has ended, returns only what has been measured. */
+  /** If the user interrupts the test before the check has ended, or if a load test cannot be checked, returns only what has been measured. */
   async checkUnlessStopped(
     load: LoadResult,
     peakCores: Aftermath['peakCores'],
@@ -194,13 +194,14 @@ export class SaleLoad implements AsyncDisposable {
       signal.throwIfAborted();
       return await abortable(check(signal), signal);
     } catch (error) {
-      if (!signal.aborted) throw error;
+      if (!signal.aborted && this.#context.plan.load === undefined) throw error;
+      const end = signal.aborted ? ({ isInterrupted: true } as const) : { checkError: errorMessage(error) };
       const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
       await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
       // A fault may have stopped the database.
       const decisions = await Promise.resolve(this.#decisions.read(load.orders)).catch(() => new Map());
       const measurement = this.summarize(load, { decisions, observedUntil: steadyNow(), peakCores });
-      return { ...measurement, verdict: {}, violations: [], isInterrupted: true };
+      return { ...measurement, verdict: {}, violations: [], ...end };
     }
   }
 

@@ -114,7 +114,7 @@ export class TargetTrial implements Trial {
       else if (event.type === 'orders') {
         this.#orders.push(...event.orders);
         for (const order of event.orders) watcher.add(order);
-        appendFileSync(this.#file(ORDERS_FILE), jsonLines(event.orders), { mode: 0o600 });
+        this.#appendOrders(event.orders);
       } else {
         const delivered = watcher.decisions.size - decided;
         decided += delivered;
@@ -136,6 +136,8 @@ export class TargetTrial implements Trial {
     const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, peakCores, signal);
     const measurement = await this.#load.checkUnlessStopped(result, peakCores, check);
     if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
+    // These files may be why the check has failed, and a second failure must not lose the figures.
+    if (measurement.checkError !== undefined) await this.#writeFiles(this.#orders).catch(() => undefined);
     return { shop, ...measurement };
   }
 
@@ -272,10 +274,20 @@ export class TargetTrial implements Trial {
     );
   }
 
+  #appendOrders(orders: readonly AcceptedOrder[]): void {
+    try {
+      appendFileSync(this.#file(ORDERS_FILE), jsonLines(orders), { mode: 0o600 });
+    } catch {
+      // The sale goes on. The check writes the whole file again, and reports it if that fails too.
+    }
+  }
+
   async #writeFiles(orders: readonly AcceptedOrder[]): Promise<readonly JournalEntry[]> {
     writeFileSync(this.#file(ORDERS_FILE), jsonLines(orders));
+    // Read first, because only `close` notices that the file cannot be opened.
+    const entries = await this.#load.generator.call('journal');
     const journal = new Journal(this.#file(JOURNAL_FILE));
-    for (const entry of await this.#load.generator.call('journal')) journal.write(entry);
+    for (const entry of entries) journal.write(entry);
     await journal.close();
     return journal.entries;
   }

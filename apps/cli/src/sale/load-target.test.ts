@@ -1,10 +1,11 @@
 // @module-tag long
 /** Load tests of shops with flaws that the real one does not have. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { listRuns } from '@seatlog/load-tests';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { fakeShop } from '../testing/fake-shop.ts';
@@ -69,6 +70,41 @@ it('L7 a missed threshold sets the exit code 99, and fails its case in the JUnit
   expect(readFileSync(file, 'utf8')).toMatch(
     /tests="3" failures="1".*failedShare&#60;0.1"><failure.*acked&#62;=5"\/>/s,
   );
+});
+
+it.each(['', 'file/load.xml'])('refuses the JUnit file "%s" before the first request', async (name) => {
+  const [{ url, requests }, folder] = [await fakeShop(), folderOfTest()];
+  writeFileSync(join(folder, 'file'), '');
+  const { code, stderr } = await load(`--target ${url} ${SECOND} --junit ${join(folder, name)}`);
+  expect([code, requests, stderr]).toEqual([2, [], expect.stringMatching(/^error: --junit cannot be written/)]);
+});
+
+it.each(['load.xml', 'report.html.part'])('prints the result if %s cannot be written after the sale', async (name) => {
+  const [results, junit] = [folderOfTest(), join(folderOfTest(), 'load.xml')];
+  const block = (): null => {
+    mkdirSync(name === 'load.xml' ? junit : join(listRuns(results)[0]!.path, name), { recursive: true });
+    return null;
+  };
+  const { url } = await fakeShop({ refuses: block });
+  const line = `--target ${url} ${SECOND} --profile constant --junit ${junit}`;
+  const { code, stdout, stderr, result } = await load(line, {}, results);
+  expect([code, stdout, stderr]).toEqual([2, expect.stringContaining('Latency'), expect.stringContaining(name)]);
+  expect(result).toMatchObject({ ok: false, exitCode: 2, orders: { accepted: 10 } });
+});
+
+it('prints what it has measured if the check cannot run', async () => {
+  const results = folderOfTest();
+  const block = (): null => {
+    const file = join(listRuns(results)[0]!.path, 'orders.jsonl');
+    rmSync(file, { recursive: true, force: true });
+    mkdirSync(file);
+    return null;
+  };
+  const { url } = await fakeShop({ refuses: block });
+  const { code, stdout, result } = await load(`--target ${url} ${SECOND} --profile constant`, {}, results);
+  expect([code, stdout]).toEqual([2, expect.stringMatching(/measured, but could not be checked.*Latency/s)]);
+  expect(result).toMatchObject({ ok: false, check: null, orders: { accepted: 10, lost: null } });
+  expect(readFileSync(result.report, 'utf8')).toContain('Latency');
 });
 
 it('L9 reports the highest rate that held', async () => {

@@ -16,6 +16,7 @@ import {
   type LabEvent,
   limitOf,
   mainAttempt,
+  maxOpenFiles,
   RunFolder,
   runLab,
   type RunSummary,
@@ -31,6 +32,7 @@ import { externalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { secondText } from '../lab/live-view.ts';
 import { printOutcome } from './compare-loads.ts';
+import { checkJunitFile, checkOpenFiles } from './load-checks.ts';
 import type { LoadOptions, OutputOptions } from './load-command.ts';
 import { parseThresholds, planLoad, withDefaults } from './plan-load.ts';
 import { accessTo } from './shop-access.ts';
@@ -46,6 +48,8 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
   // The other shards may still be buying, so only the merge can audit the stores.
   const shop: ShopAccess =
     target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
+  checkOpenFiles(plan, maxOpenFiles(), (line) => context.note(line));
+  checkJunitFile(options.junit);
   const access = { ...shop, judgesSeconds: options.json === true && shop.simulated !== undefined };
   if (target === undefined) checkMachineIsFree();
   else noteIgnoredProxy(context, target);
@@ -59,8 +63,8 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
     else if (event.type === 'progress' || event.type === 'fault') context.note(event.message.trim());
   };
   const keptData = data === undefined ? {} : { keepDataIn: callerPath(data) };
-  const exitCode = await runLab(folder, { signal, onEvent, level: ticketingLevel({ build, access }), ...keptData });
-  return printResult(context, folder, options) ?? exitCode;
+  const running = runLab(folder, { signal, onEvent, level: ticketingLevel({ build, access }), ...keptData });
+  return (await printResultAfter(running, context, folder, options)) ?? running;
 }
 
 /** A proxy would be measured along with the shop, and would share its connections among the buyers. */
@@ -80,6 +84,7 @@ export async function mergeLoad(
   args: readonly string[],
 ): Promise<number> {
   const { signal, env } = context.terminal;
+  checkJunitFile(options.junit);
   const folders = names.map((name) => findRun(name, rootOf(options)));
   const thresholds = options.threshold && parseThresholds(options.threshold);
   const target = folders[0]?.plan().load?.target;
@@ -104,27 +109,49 @@ export async function mergeLoad(
     rootOf(options),
   );
   folder.writeAttempt(attempt);
-  await writeReports(folder);
-  const exitCode = printResult(context, folder, options) ?? ExitCode.NO_RESULT;
+  const exitCode = (await printResultAfter(writeReports(folder), context, folder, options)) ?? ExitCode.NO_RESULT;
   folder.openEvents()({ type: 'ended', state: 'finished', exitCode });
   return exitCode;
 }
 
-/** Returns the exit code, or null if the run was interrupted before it had measured anything. */
-function printResult(context: Context, folder: RunFolder, options: OutputOptions): number | null {
+/**
+ * Returns the exit code, or null if the run was interrupted before it had measured anything. If `work` fails, or a file
+ * cannot be written, it prints what has been measured before it throws that error.
+ */
+async function printResultAfter(
+  work: Promise<unknown>,
+  context: Context,
+  folder: RunFolder,
+  options: OutputOptions,
+): Promise<number | null> {
+  const errors: unknown[] = [];
+  await work.catch((error: unknown) => errors.push(error));
+  const write = (file: string, text: string): void => {
+    try {
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    } catch (error) {
+      errors.push(error);
+    }
+  };
   const summary = summarizeRun(folder.read());
   const attempt = mainAttempt(summary);
-  if (options.junit !== undefined) {
-    mkdirSync(dirname(callerPath(options.junit)), { recursive: true });
-    writeFileSync(callerPath(options.junit), junitReport(summary));
+  if (options.junit !== undefined) write(callerPath(options.junit), junitReport(summary));
+  if (attempt === undefined) {
+    if (errors.length > 0) throw errors[0];
+    return null;
   }
-  if (attempt === undefined) return null;
   const hasOwnShop = summary.plan.load?.target === undefined && attempt.details !== undefined;
   const result = (hasOwnShop ? spikeOutput : loadOutput)(folder, summary, attempt);
-  const json = JSON.stringify(result, (key, value: unknown) => (key === 'histogram' ? undefined : value));
-  writeFileSync(result.file, `${json}\n`);
+  const json = (): string =>
+    JSON.stringify(
+      errors.length === 0 ? result : { ...result, ok: false, exitCode: ExitCode.NO_RESULT },
+      (key, value: unknown) => (key === 'histogram' ? undefined : value),
+    );
+  write(result.file, `${json()}\n`);
   const footer = `${verdictText(result.exitCode, attempt)}. Report: ${result.report}`;
-  printOutcome(context, options, (isResultLast) => terminalReport(summary, { footer, isResultLast }), json);
+  printOutcome(context, options, (isResultLast) => terminalReport(summary, { footer, isResultLast }), json());
+  if (errors.length > 0) throw errors[0];
   return result.exitCode;
 }
 

@@ -1,0 +1,21 @@
+import { Command } from '@commander-js/extra-typings';
+import { expect, it } from 'vitest';
+import { checkOpenFiles } from './load-checks.ts';
+import { defineLoad } from './load-command.ts';
+import { planLoad } from './plan-load.ts';
+
+function warningsOf(line: string, maxFiles: number): string[] {
+  const plan = planLoad(defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts(), []);
+  const warnings: string[] = [];
+  checkOpenFiles(plan, maxFiles, (warning) => warnings.push(warning));
+  return warnings;
+}
+
+it('starts no temporary shop with too few open files, and warns of more fans than files', () => {
+  const spike = '--crowd --rate 300 --seconds 5';
+  expect(() => warningsOf(spike, 256)).toThrow('The limit of open files is 256');
+  expect(warningsOf(spike, 1024)).toEqual([]);
+  expect(warningsOf(`${spike} --target http://127.0.0.1:1 --event gala`, 256)).toEqual([]);
+  expect(warningsOf('--fans 600', 1024)).toEqual([]);
+  expect(warningsOf('--fans 3000', 1024)).toEqual([expect.stringContaining('ulimit -n')]);
+});
