@@ -147,7 +147,7 @@ function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): Loa
   });
 }
 
-/** A rehearsal also lists the figures of its orders, but only what its fans felt is judged. */
+/** A rehearsal also lists the time to its last seat and the figures of its orders, but neither is judged. */
 function figuresOf(from: Side, to: Side, tolerance: number, isComparable: boolean): FigureChange[] {
   const compare = (names: readonly string[]): Change[] =>
     changesBetween(from, to, names, { samples: 'repeats', questions: 1, tolerance });
@@ -158,10 +158,10 @@ function figuresOf(from: Side, to: Side, tolerance: number, isComparable: boolea
     ...(countNeeded !== undefined && { repeatsNeeded: countNeeded }),
   });
   const names = Object.values(COMPARED[kindOf(to)]).flat();
-  const ofOrders = kindOf(to) === 'fans' ? Object.values(COMPARED.orders).flat() : [];
+  const unjudged = kindOf(to) === 'fans' ? ['timeToSellMs', ...Object.values(COMPARED.orders).flat()] : [];
   return [
     ...compare(names).map(isComparable ? judged : listed),
-    ...compare(ofOrders.filter((name) => !names.includes(name))).map(listed),
+    ...compare(unjudged.filter((name) => !names.includes(name))).map(listed),
   ];
 }
 

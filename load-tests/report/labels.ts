@@ -18,6 +18,7 @@ const figureLabels: Readonly<Record<string, string>> = {
   ),
   errorFans: 'number of fans who saw an error',
   allTakenMs: 'time until every seat was sold or in an abandoned basket',
+  mostSoldMs: 'time to 90 % of the orders',
   timeToSellMs: 'time to sell',
   soldOutMs: 'time until sold out',
   offeredPerSecond: 'offered rate',

@@ -199,7 +199,7 @@ function rehearsalHeadline(load: LoadPlan, attempt: Attempt, rehearsal: Rehearsa
   if (problem === undefined && fault?.noEffect !== undefined) return null;
   const [sale = '', end = ''] = saleSentences(attempt, rehearsal);
   const race = raceSentence(attempt);
-  const cause = join(race, paceSentences(attempt, Boolean(problem ?? race)));
+  const cause = join(race, paceSentences(attempt, problem !== undefined, race !== ''));
   if (problem !== undefined)
     return {
       type: missed || counts.acked === 0 ? 'unexpected' : 'unknown',
@@ -218,15 +218,23 @@ function searchHeadline(load: LoadPlan, attempt: Attempt, found: FoundPace, trou
   return { type: 'unexpected', text: `A threshold was missed: ${thresholdText(missed)}.`, detail: join(text, detail) };
 }
 
-/** Fans who had trouble were not served as fast as they came, so that sentence is left out. */
-function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean): string {
+/** If fans had trouble, their shopping does not explain it, so the verdict on the orders takes its place. */
+function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean, hasRace: boolean): string {
   const { setBy, text = '' } = rehearsal?.pace ?? {};
-  const hasRemedy = setBy === 'workers' || bottleneck?.type === 'generator' || bottleneck?.cause === 'accept-queue';
   // The sentence on the pace has said why fans waited in the queue.
   const causes = bottleneck ? [bottleneck, ...(bottleneck.others ?? [])] : [];
   const [main, ...others] = causes.filter(({ cause }) => cause !== 'waiting-room');
+  const wasOverloaded =
+    bottleneck?.isBehind === true ||
+    causes.some(({ type }) => ['cpu', 'provider'].includes(type)) ||
+    main?.cause === 'gate';
+  const hasRemedy =
+    setBy === 'workers' ||
+    (hasTrouble && wasOverloaded && (setBy === 'fans' || setBy === 'queue')) ||
+    bottleneck?.type === 'generator' ||
+    bottleneck?.cause === 'accept-queue';
   const remedy = hasRemedy ? causeSentences(main && { ...main, others }, true) : '';
-  return join(fault ? causesOf({ fault }) : '', hasTrouble && setBy === 'fans' ? '' : text, remedy);
+  return join(fault ? causesOf({ fault }) : '', (hasTrouble || hasRace) && setBy === 'fans' ? '' : text, remedy);
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {

@@ -106,10 +106,10 @@ it.each([
   [[fans({ pageP99Ms: 2050 })], [fans({ pageP99Ms: 2100 })], 0, /no figure is worse/],
   [[fans({ errorFans: 0 })], [fans({ errorFans: 1 })], 99, /missed a threshold: number of fans who saw an error/],
   [
-    [60, 62, 64].map((s) => fans({ lastTicketMs: 1000 * s })),
-    [90, 93, 99].map((s) => fans({ lastTicketMs: 1000 * s })),
+    [60, 62, 64].map((s) => fans({ mostSoldMs: 1000 * s })),
+    [90, 93, 99].map((s) => fans({ mostSoldMs: 1000 * s })),
     99,
-    /worse: time to sell/,
+    /worse: time to 90 % of the orders/,
   ],
 ])('L20 a difference is a regression only if it exceeds the noise: %#', (before, after, exitCode, text) => {
   expect(compareLoads(loadTest(...before), loadTest(...after))).toMatchObject({
@@ -118,10 +118,29 @@ it.each([
   });
 });
 
+it('L20 a late last seat is listed, but is no regression', () => {
+  const sale = (allTakenMs: number): Run =>
+    loadTest(...[0, 100, 200].map((ms) => fans({ mostSoldMs: 28_000 + ms, allTakenMs: allTakenMs + ms })));
+  const { exitCode, figures } = compareLoads(sale(32_000), sale(55_000));
+  expect(exitCode).toBe(0);
+  expect(figures).toContainEqual({ name: 'timeToSellMs', before: 32_100, after: 55_100, change: 'not compared' });
+});
+
+it('L20 reads the time to 90 % of the orders from the series of a run that lacks the figure', () => {
+  const series = [0, 50, 95, 99, 99, 100].map((bought, second) => ({
+    ...loadTest({}).attempts[0]!.series[0]!,
+    second,
+    fans: { waiting: 100 - bought, shopping: 0, bought, gone: 0 },
+  }));
+  const before = loadTest({ ...fans({ lastTicketMs: 5500 }), series });
+  const { figures } = compareLoads(before, loadTest(fans({ mostSoldMs: 2400 })));
+  expect(figures.find(({ name }) => name === 'mostSoldMs')).toMatchObject({ before: 2500, after: 2400 });
+});
+
 it.each<[Partial<Attempt>, RegExp]>([
   [
-    fans({ allTakenMs: 30_000, soldOutMs: 125_000 }),
-    /^clean: Every seat was sold or in an abandoned basket after 30 s\. The hall was sold out after 2 min 5 s/,
+    fans({ mostSoldMs: 30_000, allTakenMs: 55_000, soldOutMs: 125_000 }),
+    /^clean: 90 % of the orders had their tickets after 30 s\. The hall was sold out after 2 min 5 s/,
   ],
   [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^clean: The hall was sold out after 30 s/],
   [fans({ lastTicketMs: 9000, soldOutBuyers: 344 }), /^unknown: .* raced for the seats.*WAITING_ROOM_THRESHOLD/],

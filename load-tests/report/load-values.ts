@@ -31,7 +31,7 @@ const COLUMNS = {
   confirmP99Ms: 'p99 to confirmation',
 } as const;
 const FAN_COLUMNS = {
-  timeToSellMs: 'time to sell',
+  mostSoldMs: '90 % sold',
   errorFans: 'saw an error',
   failedBuyers: 'gave up',
   firstScreenP99Ms: 'p99 to first screen',

@@ -1,10 +1,11 @@
 /** The answers to an organiser's questions, with which the report of a rehearsal begins. */
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
-import { FAN_STEPS, type Rehearsal } from '../engine/run-folder/rehearsal.ts';
+import { FAN_STEPS, MOST_ORDERS_SHARE, type Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { judgeThresholds } from '../engine/statistics/load-figures.ts';
-import { allTakenText, duration } from '../engine/statistics/numbers.ts';
-import { capitalize, formatMs, formatNumber, plural } from './labels.ts';
+import { mostSoldMsOf } from '../engine/statistics/most-sold.ts';
+import { duration } from '../engine/statistics/numbers.ts';
+import { capitalize, formatMs, formatNumber, formatPercent, plural } from './labels.ts';
 import type { Table } from './tables.ts';
 
 const PACE_NAMES = {
@@ -26,10 +27,12 @@ function unsoldText({ seats: { free, held } }: Rehearsal): string {
 const takenEarlierMs = ({ allTakenMs, soldOutMs }: Attempt['figures']): number | undefined =>
   allTakenMs === soldOutMs ? undefined : allTakenMs;
 
-/** The first one leads the report. The last baskets come second, because they mostly show how long a hold lasts. */
+/** The first one leads the report. The end of the sale comes second, because one slow fan can delay it. */
 export function saleSentences(attempt: Attempt, rehearsal: Rehearsal): string[] {
-  const takenMs = takenEarlierMs(attempt.figures);
-  return [...(takenMs === undefined ? [] : [`${allTakenText(takenMs)}.`]), endSentence(attempt, rehearsal)];
+  const ms = mostSoldMsOf(attempt);
+  const end = endSentence(attempt, rehearsal);
+  if (ms === undefined || ms === attempt.figures['lastTicketMs']) return [end];
+  return [`${formatPercent(MOST_ORDERS_SHARE)} of the orders had their tickets after ${duration(ms)}.`, end];
 }
 
 function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {

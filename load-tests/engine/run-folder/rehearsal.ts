@@ -17,10 +17,13 @@ export const FAN_STEPS = {
 
 export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail'] as const satisfies (FanWait | 'mail')[];
 
+/** `mostSoldMs` is the time to this share of the orders. The rest depends on the slowest fans and on abandoned baskets. */
+export const MOST_ORDERS_SHARE = 0.9;
+
 /** The names of the figures that only a rehearsal has. A time is missing if no fan got that far. */
 export const FAN_FIGURES = [
   ...[...Object.keys(FAN_STEPS), ...FAN_WAITS].flatMap((name) => [`${name}P50Ms`, `${name}P99Ms`]),
-  ...['allTakenMs', 'admittedFans', 'foundPace'],
+  ...['mostSoldMs', 'allTakenMs', 'admittedFans', 'foundPace'],
   ...[
     'soldOutMs',
     'lastTicketMs',

@@ -4,6 +4,7 @@ import type { Attempt, Turn } from '../run-folder/attempt.ts';
 import { FAN_STEPS } from '../run-folder/rehearsal.ts';
 import { limitOf, valueOf } from './load-figures.ts';
 import { median } from './median.ts';
+import { mostSoldMsOf } from './most-sold.ts';
 import { partsOf } from './parts.ts';
 import { sum } from './sum.ts';
 
@@ -21,7 +22,7 @@ export const COMPARED = {
   // Beyond the capacity, times only reflect how long the test lasted.
   overload: { main: ['ratePerSecond', 'confirmedPerSecond'], others: [] },
   fans: {
-    main: ['errorFans', 'failedBuyerShare', 'timeToSellMs', ...ofSteps('P50')],
+    main: ['errorFans', 'failedBuyerShare', 'mostSoldMs', ...ofSteps('P50')],
     others: ['pacePerSecond', ...ofSteps('P99')],
   },
   search: { main: ['limitPerSecond'], others: [] },
@@ -77,6 +78,7 @@ export function measured({ attempts, turns = [] }: Side, name: string): number[]
   if (turns.length > 0) return turns.flatMap(({ figures }) => figures[name] ?? []);
   return attempts.flatMap((attempt) => {
     if (name === 'limitPerSecond') return limitOf(attempt).held?.offeredPerSecond ?? 0;
+    if (name === 'mostSoldMs') return mostSoldMsOf(attempt) ?? [];
     if (name === 'timeToSellMs') return attempt.figures['allTakenMs'] ?? attempt.figures['lastTicketMs'] ?? [];
     return valueOf(name, attempt) ?? [];
   });

@@ -30,7 +30,7 @@ export function duration(ms: number): string {
   return seconds < 100 ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
-/** The progress of a rehearsal says this as soon as it is known, and its report begins with it. */
+/** The progress of a rehearsal says this as soon as it is known. */
 export const allTakenText = (ms: number): string =>
   `Every seat was sold or in an abandoned basket after ${duration(ms)}`;
 

@@ -12,7 +12,7 @@ import {
   wishOf,
 } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
-import { FAN_STEPS, type FanActivity, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+import { FAN_STEPS, type FanActivity, MOST_ORDERS_SHARE, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
 import { partsOf } from '../../engine/statistics/parts.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { explain, reasonOf } from './failures.ts';
@@ -48,6 +48,8 @@ interface FansResult {
   readonly rehearsal: Rehearsal;
   readonly figures: Record<string, number>;
   readonly parts: Record<string, number[]>;
+  /** The time of each step, added up over all fans. */
+  readonly stepsMs: Partial<Record<FanStep, number>>;
 }
 
 export class Fans {
@@ -164,7 +166,8 @@ export class Fans {
     }
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
     const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
-    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, parts };
+    const stepsMs = Object.fromEntries(Object.keys(FAN_STEPS).map((step) => [step, sum(this.#times.get(step) ?? [])]));
+    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, parts, stepsMs };
   }
 
   #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {
@@ -246,6 +249,7 @@ function saleTimes(ticketsMs: readonly number[], isSoldOut: boolean): Record<str
   const steadyMs = msAt(STEADY.to) - msAt(STEADY.from);
   return {
     lastTicketMs,
+    mostSoldMs: msAt(MOST_ORDERS_SHARE),
     ...(steadyMs > 0 && { pacePerSecond: (1000 * (indexAt(STEADY.to) - indexAt(STEADY.from))) / steadyMs }),
     ...(isSoldOut && { soldOutMs: lastTicketMs, lastSeatsMs: lastTicketMs - msAt(1 - LAST_SEATS_SHARE) }),
   };

@@ -17,6 +17,7 @@ import { judgeThresholds, limitOf, loadReaders } from '../../engine/statistics/l
 import { sum } from '../../engine/statistics/sum.ts';
 import { addLoads } from './add-loads.ts';
 import { judgeSale } from './causes/bottleneck.ts';
+import type { FanSecond } from './causes/fan-time.ts';
 import type { MeasuredSale } from './causes/measured-sale.ts';
 import { paceOf } from './causes/pace.ts';
 import { type Confirmations, type Decisions, measureConfirmations, type OrderTimes } from './confirmations.ts';
@@ -97,6 +98,8 @@ export class SaleLoad implements AsyncDisposable {
   readonly #observer: ShopObserver;
   readonly #stopSignal: AbortSignal;
   readonly #standstills = new Standstills();
+  /** Only of a rehearsal. */
+  readonly #seconds: FanSecond[] = [];
   #seats = 0;
   #sale: ControlledSale = { bookingApiUrl: '', eventIds: [], operatorSecret: undefined };
   #foundPace: FoundPace | undefined;
@@ -244,7 +247,7 @@ export class SaleLoad implements AsyncDisposable {
         pace: paceOf(
           verdict.bottleneck,
           { ...signs, hasFlags: this.#context.plan.load?.target === undefined },
-          { ...load.fans.figures, orders: load.counts.acked },
+          { seconds: this.#seconds, stepsMs: load.fans.stepsMs, figures },
         ),
       },
       steps,
@@ -265,7 +268,9 @@ export class SaleLoad implements AsyncDisposable {
     const { onEvent } = this.generator;
     this.generator.onEvent = (event) => {
       if (event.type !== 'second') return onEvent(event);
-      onEvent({ ...event, point: { ...event.point, admission: this.#observer.admissionOf(this.#sale.eventIds) } });
+      const point = { ...event.point, admission: this.#observer.admissionOf(this.#sale.eventIds) };
+      if (point.fans) this.#seconds.push(point);
+      onEvent({ ...event, point });
     };
   }
 

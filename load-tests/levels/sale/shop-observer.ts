@@ -20,7 +20,7 @@ const DATABASE_INTERVAL_MS = 230;
 const PEAK_SAMPLES = 5;
 const TIMEOUT_MS = 2000;
 const LIMIT_LABEL = /limit="([\w-]+)"/;
-const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers)(\{.*\}) (\S+)$/gm;
+const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers|waiting_buyers)(\{.*\}) (\S+)$/gm;
 const WORKERS_IN_TRANSACTION = `
   SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
@@ -94,7 +94,7 @@ export class ShopObserver implements AsyncDisposable {
     return {
       // Each queue reports what it could get, including the turns that it leaves to the others.
       pace: Math.min(sum(queues.map(({ pace = 0 }) => pace)), last.shopPace || Infinity),
-      limit: fastest.limit ?? null,
+      limit: limitOfMost(queues) ?? fastest.limit ?? null,
       admittedPerSecond: (1000 * admitted) / (last.at - previous.at),
     };
   }
@@ -138,8 +138,6 @@ export class ShopObserver implements AsyncDisposable {
       ...this.#brokers?.signs(from, to),
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       shortAcceptQueue: this.shortAcceptQueue,
-      admissionRounds: roundsIn(samples),
-      reportsPace: samples.some(({ queues }) => queues.size > 0),
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
@@ -190,23 +188,20 @@ function idleCoresIn(samples: readonly Sample[]): number | undefined {
   return availableParallelism() - cpus().length * (1 - shares.reduce((min, share) => Math.min(min, share)));
 }
 
-/** Adds up the increases of each process, because a restarted API counts from zero. */
-function roundsIn(samples: readonly Sample[]): Record<string, number> {
-  const [first, ...later] = samples.flatMap(({ acks, admissionRounds }) => (acks === undefined ? [] : admissionRounds));
-  const latest = new Map(first);
-  const total: Record<string, number> = {};
-  for (const [labels, count] of later.flatMap((rounds) => [...rounds])) {
-    const [, limit = ''] = LIMIT_LABEL.exec(labels) ?? [];
-    total[limit] = (total[limit] ?? 0) + Math.max(0, count - (latest.get(labels) ?? 0));
-    latest.set(labels, count);
-  }
-  return total;
-}
-
 interface QueueGauges {
   pace?: number;
   limit?: string | undefined;
   admitted?: number;
+  waiting?: number;
+}
+
+/** Returns the limit under which the most buyers wait. That of a date without a line holds nobody back. */
+function limitOfMost(queues: readonly QueueGauges[]): string | undefined {
+  const waitingByLimit = [...Map.groupBy(queues, ({ limit }) => limit)].map(([limit, ofLimit]) => ({
+    limit,
+    waiting: sum(ofLimit.map(({ waiting = 0 }) => waiting)),
+  }));
+  return waitingByLimit.filter(({ waiting }) => waiting > 0).sort((a, b) => b.waiting - a.waiting)[0]?.limit;
 }
 
 /** By event. Each API process reports all queues, so the highest value counts. */
@@ -217,6 +212,7 @@ function queuesIn(metrics: string): ReadonlyMap<string, QueueGauges> {
     const queue = queues.get(eventId) ?? {};
     if (name === 'admission_pace') queue.pace = Math.max(queue.pace ?? 0, Number(value));
     else if (name === 'admitted_buyers') queue.admitted = Math.max(queue.admitted ?? 0, Number(value));
+    else if (name === 'waiting_buyers') queue.waiting = Math.max(queue.waiting ?? 0, Number(value));
     else if (value === '1') queue.limit ??= LIMIT_LABEL.exec(labels)?.[1];
     queues.set(eventId, queue);
   }
@@ -246,12 +242,6 @@ function sampleOf(at: number, metrics: string) {
     workers: read('booking_workers'),
     maxPaymentRate: read('booking_payments_max_rate'),
     limitedPayments: metricValue(metrics, 'booking_payments_limited_total') ?? undefined,
-    admissionRounds: new Map(
-      Array.from(metrics.matchAll(/^booking_admission_rounds_total\{(.*)\} (\d+)$/gm), ([, labels = '', rounds]) => [
-        labels,
-        Number(rounds),
-      ]),
-    ),
     shopPace: read('booking_shop_pace'),
     queues: queuesIn(metrics),
     eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),

@@ -33,10 +33,6 @@ export interface ShopSigns {
   readonly limitedPayments?: number | undefined;
   /** The orders per second that this limit allows. 0 if the shop does not know it. */
   readonly maxPaymentRate?: number | undefined;
-  /** The rounds of the waiting room, by what limited the number of buyers that they admitted. */
-  readonly admissionRounds?: Readonly<Record<string, number>> | undefined;
-  /** Whether the metrics have the pace. A release without it also counts a round for the API if that was merely busy. */
-  readonly reportsPace?: boolean;
   /** Mean number of workers that were in a transaction. */
   readonly workersInDatabase?: number | undefined;
   readonly wasDatabaseDown?: boolean;

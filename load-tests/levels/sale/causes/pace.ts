@@ -1,94 +1,120 @@
 /**
- * Names what set the pace of a rehearsal. Pure.
+ * Names what set the pace of a rehearsal, from where the time of its fans went. Pure.
  *
- * Behind a queue, orders are fast whatever limits the sale, so their times do not show it. The waiting room therefore
- * counts which limit decided each of its rounds. Without those counts, the verdict on the orders decides.
+ * Behind a queue, orders are fast whatever limits the sale, so their times do not show it. A fan in the queue therefore
+ * counts as waiting for whatever limited the queue in that second.
  */
 import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
 import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
-import { formatNumber } from '../../../engine/statistics/numbers.ts';
+import { duration, formatNumber } from '../../../engine/statistics/numbers.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { type FanTime, fanTimeOf, type MeasuredFans, type Use } from './fan-time.ts';
 import type { ShopSigns } from './measured-sale.ts';
 import { remedyForApi } from './sentences.ts';
 
-/** Fans who wait for less than this were admitted about as they arrived. */
-const MIN_TURN_MS = 3000;
-/** A queue that admitted fewer fans than this share of the orders only handed out the last seats. */
-const MIN_ADMITTED_SHARE = 0.25;
-/** Of the rounds that admit fans at some rate. Those that wait for seats do not count, because every sale ends with them. */
-const MIN_SHARE_OF_ROUNDS = 0.25;
-/** A queue that had admitted a fan for every seat within fewer rounds would gain little from a higher pace. */
-const MIN_PACED_ROUNDS = 10;
+/** A part for which the average fan waited less than this has not held the sale up, however briefly fans shop. */
+const MIN_WAIT_MS = 2000;
 /** A sale that comes this close to the provider's limit would gain little from anything else. */
 const NEAR_LIMIT_SHARE = 0.8;
-/** If the slowest baskets took this long, requests waited for the API. A basket needs neither the provider nor a worker. */
-const WAITING_BASKET_MS = 1000;
 const FIND = 'The shop may take more, and `--pace find` says how much.';
 
-const PACES = {
-  provider: {
-    setBy: 'provider',
-    text: 'The rate limit of the payment provider set the pace, so more machines would not sell faster.',
-  },
-  api: { setBy: 'api', text: 'The booking API set the pace, because requests waited for it.' },
-  workers: { setBy: 'workers', text: 'The workers set the pace, because they could not confirm orders faster.' },
-  shoppers: {
-    setBy: 'queue',
-    text: 'The queue set the pace, because it had reached its limit of fans who shop at the same time.',
-  },
-  seats: { setBy: 'queue', text: 'The queue set the pace, because it admits only as many fans as will find seats.' },
-  operator: { setBy: 'queue', text: 'The queue set the pace, because the operator had capped or paused it.' },
-  growth: { setBy: 'queue', text: `The queue set the pace, because its automatic pace is cautious. ${FIND}` },
-  setting: { setBy: 'queue', text: `The queue kept to the pace that was set. ${FIND}` },
-  unknown: {
-    setBy: 'queue',
-    text: `The queue set the pace. The booking API's /metrics did not say what it waited for. ${FIND}`,
-  },
-  generator: {
-    setBy: 'generator',
-    text: 'The load generator could not keep up, so this sale does not show what the shop can do.',
-  },
-  fans: { setBy: 'fans', text: 'The fans set the pace, because the shop served them as fast as they came.' },
-} as const satisfies Record<string, Pace>;
+/** The uses of time by who causes them. */
+const USES_OF = {
+  fans: ['shopping', 'seats', 'baskets'],
+  queue: ['growth', 'setting', 'first-orders', 'shoppers', 'operator', 'unknown'],
+  workers: ['workers'],
+  api: ['api'],
+  provider: ['provider'],
+} as const satisfies Record<string, readonly Use[]>;
 
-type Limit = keyof typeof PACES;
+type Part = keyof typeof USES_OF;
+type QueueUse = (typeof USES_OF.queue)[number];
+type Signs = ShopSigns & { readonly hasFlags?: boolean };
 
-export function paceOf(
-  bottleneck: Bottleneck,
-  signs: ShopSigns & { readonly hasFlags?: boolean },
-  figures: Readonly<Record<string, number>>,
-): Pace {
-  const { admissionRounds = {}, maxPaymentRate = 0 } = signs;
-  const { pacePerSecond = 0, basketP99Ms = 0 } = figures;
-  if (maxPaymentRate > 0 && pacePerSecond >= NEAR_LIMIT_SHARE * maxPaymentRate)
-    return {
-      ...PACES.provider,
-      text: `${PACES.provider.text} The limit allows ${formatNumber(maxPaymentRate)} orders per second.`,
-    };
+const QUEUE_SENTENCES: Readonly<Record<QueueUse, string>> = {
+  growth: 'The queue set the pace, because its automatic pace is cautious.',
+  setting: 'The queue kept to the pace that was set.',
+  'first-orders': 'The queue set the pace, because it admits few fans until the first orders are confirmed.',
+  shoppers: 'The queue set the pace, because it had reached its limit of fans who shop at the same time.',
+  operator: 'The queue set the pace, because the operator had capped or paused it.',
+  unknown: "The queue set the pace. The booking API's /metrics did not say what it waited for.",
+};
+const RAISED_BY_A_PACE: readonly QueueUse[] = ['growth', 'setting', 'unknown'];
+
+export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans): Pace {
   const causes = [bottleneck, ...(bottleneck.others ?? [])];
-  const has = (...names: string[]): boolean => causes.some(({ cause = '' }) => names.includes(cause));
-  if (causes.some(({ type }) => type === 'generator')) return PACES.generator;
-  const hasQueued = haveFansQueued(figures);
-  const limit = hasQueued ? mainLimit(admissionRounds) : undefined;
-  const ofApi = { ...PACES.api, text: `${PACES.api.text} ${remedyForApi(signs).text}` };
-  const haveRequestsWaited = has('gate') || basketP99Ms >= WAITING_BASKET_MS;
-  if (limit === 'api' && !signs.reportsPace && !haveRequestsWaited) return PACES.growth;
-  if (limit !== undefined) return limit === 'api' ? ofApi : PACES[limit];
-  if (has('provider-limit')) return PACES.provider;
-  if (bottleneck.isBehind) return PACES.workers;
-  if (has('cpu', 'gate') && (haveRequestsWaited || !hasQueued)) return ofApi;
-  return hasQueued ? PACES.unknown : PACES.fans;
+  if (causes.some(({ type }) => type === 'generator'))
+    return {
+      setBy: 'generator',
+      text: 'The load generator could not keep up, so this sale does not show what the shop can do.',
+    };
+  const time = fanTimeOf(fans, causes.some(({ type }) => type === 'provider') ? 'provider' : 'api');
+  const { maxPaymentRate = 0 } = signs;
+  const isAtRateLimit = maxPaymentRate > 0 && (fans.figures['pacePerSecond'] ?? 0) >= NEAR_LIMIT_SHARE * maxPaymentRate;
+  const longest = longestPart(time);
+  const setBy = longest !== 'fans' && isAtRateLimit && time.meanMs.provider >= MIN_WAIT_MS ? 'provider' : longest;
+  const isRateLimited =
+    isAtRateLimit ||
+    causes.some(({ cause }) => cause === 'provider-limit') ||
+    fans.seconds.some(({ admission }) => admission?.limit === 'provider' && maxPaymentRate > 0);
+  const sentences =
+    setBy === 'fans' || setBy === 'queue'
+      ? saleSentences(setBy, time)
+      : [...partSentences(setBy, time, signs, isRateLimited), ...basketSentences(time)];
+  return { setBy, text: sentences.join(' ') };
 }
 
-function haveFansQueued({ turnP99Ms = 0, admittedFans = 0, orders = 0 }: Readonly<Record<string, number>>): boolean {
-  return turnP99Ms >= MIN_TURN_MS && admittedFans >= MIN_ADMITTED_SHARE * orders;
+const msOf = ({ meanMs }: FanTime, part: Part): number => sum(USES_OF[part].map((use) => meanMs[use]));
+
+/** The fans themselves, if they caused most of their time. Otherwise the part for which they waited longest. */
+function longestPart(time: FanTime): Part {
+  const others = ['queue', 'workers', 'api', 'provider'] as const;
+  const longest = others.reduce((a, b) => (msOf(time, b) > msOf(time, a) ? b : a));
+  const waitedMs = sum(others.map((part) => msOf(time, part)));
+  return waitedMs > msOf(time, 'fans') && msOf(time, longest) >= MIN_WAIT_MS ? longest : 'fans';
 }
 
-function mainLimit(rounds: Readonly<Record<string, number>>): Limit | undefined {
-  const countOf = (limit: Limit): number => rounds[limit] ?? 0;
-  const mostOf = (...limits: Limit[]): Limit => limits.reduce((a, b) => (countOf(b) > countOf(a) ? b : a));
-  const ofShop = mostOf('provider', 'api', 'workers', 'shoppers', 'operator');
-  const ofQueue = countOf('growth') + countOf('setting') + (rounds['first-orders'] ?? 0) + (rounds['arrivals'] ?? 0);
-  if (countOf(ofShop) > MIN_SHARE_OF_ROUNDS * (countOf(ofShop) + ofQueue)) return ofShop;
-  if (ofQueue < MIN_PACED_ROUNDS && countOf('seats') > ofQueue) return 'seats';
-  return ofQueue > 0 ? mostOf('growth', 'setting') : undefined;
+/** Empty unless abandoned baskets took most of the sale. */
+function basketSentences({ basketsMs, saleMs }: FanTime): string[] {
+  if (basketsMs <= saleMs / 2) return [];
+  return [
+    `Most of the time went to abandoned baskets: the queue waited ${duration(basketsMs)} for their seats, which no pace shortens.`,
+  ];
+}
+
+/** For a sale that no part of the shop has held up. */
+function saleSentences(setBy: 'fans' | 'queue', time: FanTime): string[] {
+  const { meanMs } = time;
+  const waitedMs = sum(Object.values(meanMs)) - msOf(time, 'fans');
+  const seats = meanMs.seats + meanMs.baskets;
+  const ofSeats = seats < MIN_WAIT_MS ? '' : `, and ${duration(seats)} for seats that other fans had`;
+  const average = `The average fan shopped for ${duration(meanMs.shopping)}, and waited ${duration(waitedMs)} for the shop and its queue${ofSeats}.`;
+  const baskets = basketSentences(time);
+  if (baskets.length > 0) return baskets;
+  if (setBy === 'fans') {
+    if (waitedMs > msOf(time, 'fans')) return ['The fans set the pace, because the shop served them as they came.'];
+    const use = meanMs.baskets > meanMs.shopping + meanMs.seats ? 'abandoned baskets' : 'shopping';
+    return [`The fans set the pace, because most of their time went to ${use}.`, average];
+  }
+  const use = USES_OF.queue.reduce<QueueUse>((a, b) => (meanMs[b] > meanMs[a] ? b : a), 'growth');
+  return [QUEUE_SENTENCES[use], average, ...(RAISED_BY_A_PACE.includes(use) ? [FIND] : [])];
+}
+
+function partSentences(part: 'workers' | 'api' | 'provider', time: FanTime, signs: Signs, isRateLimited: boolean) {
+  const waited = `The average fan waited ${duration(time.meanMs[part])}`;
+  const shopped = `and shopped for ${duration(time.meanMs.shopping)}.`;
+  if (part === 'workers')
+    return [
+      'The workers set the pace, because they could not confirm orders faster.',
+      `${waited} for them, ${shopped}`,
+    ];
+  const wait = `${waited} for it, ${shopped}`;
+  if (part === 'api')
+    return ['The booking API set the pace, because requests waited for it.', wait, remedyForApi(signs).text];
+  const { maxPaymentRate = 0 } = signs;
+  return [
+    `The ${isRateLimited ? 'rate limit of the ' : ''}payment provider set the pace, so more machines would not sell faster.`,
+    wait,
+    ...(maxPaymentRate > 0 ? [`Its limit allows ${formatNumber(maxPaymentRate)} orders per second.`] : []),
+  ];
 }
