@@ -121,9 +121,9 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await chooseSeats(page, 'A-4-18');
     await page.getByLabel('Card number').fill('ctoken_1');
     await pay(page);
-    await page.getByText('Your bank is working on the payment.').waitFor();
+    await page.getByText("We're waiting for the result of your payment.").waitFor();
     await page.reload();
-    await page.getByText('Your bank is working on the payment.').waitFor();
+    await page.getByText("We're waiting for the result of your payment.").waitFor();
     expect(await page.getByRole('button', { name: /^Pay €/ }).count()).toBe(0);
     await page.unroute('**/events/*/reservations');
     await confirmation(page).waitFor();

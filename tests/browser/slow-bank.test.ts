@@ -17,7 +17,7 @@ const PATIENCE = { timeout: 130_000 };
  */
 const LOSSES_MS = 40_000;
 
-const BANK_IS_WORKING = 'Your bank is working on the payment.';
+const BANK_IS_WORKING = "We're waiting for the result of your payment.";
 const bankIsWorking = (page: Page) => page.getByText(BANK_IS_WORKING).waitFor();
 const myTickets = (page: Page) => page.getByRole('link', { name: 'My tickets (1)' });
 

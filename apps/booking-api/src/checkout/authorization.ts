@@ -1,6 +1,7 @@
 /**
  * Gets the provider's decision on an attempt (P17). While the outcome is unknown, the same request is sent again. Its
- * idempotency key makes the provider return the first result, so the card token pays only once.
+ * idempotency key makes the provider return the first result, so the card token pays only once. If that result is a server
+ * error, the payment may exist nevertheless, and is searched for instead.
  */
 import {
   type PaymentGateway,
@@ -10,6 +11,7 @@ import {
   ProviderUnavailableError,
   RateLimitedError,
   StillProcessingError,
+  StoredServerError,
 } from '@seatlog/payments';
 import { backoffMs, systemSleep } from '@seatlog/runtime';
 
@@ -17,10 +19,12 @@ const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 4000;
 /** The order's timer starts the repetitions again if it still needs a decision. */
 const MAX_DURATION_MS = 10 * 60_000;
+/** A search misses a payment for up to a minute. One that appears after this time is cancelled, because it has no order. */
+const SEARCH_MS = 90_000;
 
 export type Authorization =
   | PaymentResult
-  /** The payment has ended without an order: declined after a challenge, expired or cancelled. */
+  /** The payment has ended without an order: declined after a challenge, expired, cancelled, or lost in a server error. */
   | { readonly type: 'ended'; readonly reason: string }
   /** The provider is at its limit, or has failed. It has authorized nothing. */
   | { readonly type: 'rate-limited'; readonly retryAfterMs: number }
@@ -55,8 +59,15 @@ export async function authorizeUntilDecided(
   const { gateway, signal } = context;
   const endsAt = performance.now() + MAX_DURATION_MS;
   let reference = earlier?.reference;
+  let searchEndsAt: number | undefined;
   const ask = async (): Promise<Authorization> => {
-    if (reference === undefined && earlier?.hadOtherCard === true) reference = (await gateway.find(request))?.reference;
+    const askedAt = performance.now();
+    if (earlier?.hadOtherCard === true || searchEndsAt !== undefined) {
+      reference ??= (await gateway.find(request))?.reference;
+    }
+    if (reference === undefined && searchEndsAt !== undefined) {
+      return askedAt < searchEndsAt ? { type: 'processing' } : { type: 'ended', reason: 'provider_error' };
+    }
     if (reference === undefined) {
       const result = await gateway.authorize(request, signal);
       // The result of an earlier request is replayed even if the payment has been cancelled or authenticated since.
@@ -73,6 +84,7 @@ export async function authorizeUntilDecided(
       const isFirstCall = earlier === null && tries === 0 && !context.isPromised();
       context.onError(error);
       if (error instanceof StillProcessingError) reference ??= error.reference;
+      if (error instanceof StoredServerError) searchEndsAt = performance.now() + SEARCH_MS;
       if (error instanceof RateLimitedError && isFirstCall) {
         return { type: 'rate-limited', retryAfterMs: error.retryAfterMs };
       }

@@ -1,6 +1,6 @@
 /** The calls to a scripted provider, in virtual time. A request waits for one second. */
 import { useVirtualTime } from '@seatlog/local-stack/testing';
-import { ProviderUnavailableError, RateLimitedError, StillProcessingError } from '@seatlog/payments';
+import { ProviderUnavailableError, RateLimitedError, StillProcessingError, StoredServerError } from '@seatlog/payments';
 import { peerTimers } from '@seatlog/runtime';
 import { createLogger } from '@seatlog/service';
 import { expect, it, vi } from 'vitest';
@@ -14,7 +14,7 @@ const PROCESSING = { type: 'processing' };
 const UNAVAILABLE = { type: 'unavailable', isCardUnused: true };
 const [SAME_CARD, OTHER_CARD] = [{ hadOtherCard: false }, { hadOtherCard: true }];
 const KNOWN = { hadOtherCard: true, reference: 'pi' };
-const [LOST, LIMITED] = [new Error('lost'), new RateLimitedError(700)];
+const [LOST, LIMITED, STORED] = [new Error('lost'), new RateLimitedError(700), new StoredServerError('500')];
 const down = (isFinal: boolean) => new ProviderUnavailableError('down', { isFinal });
 const found = (status: string, fields = {}) => ({ ...APPROVED, status, reason: null, challengeUrl: null, ...fields });
 const attempt = (attemptId = 'a') => ({ attemptId, orderId: 'o', isTestEvent: true }) as never;
@@ -47,7 +47,8 @@ it.each<[string, EarlierRequests | null, unknown[], string, object]>([
   ['an outage', null, [down(false)], 'authorize', UNAVAILABLE],
   ['a rate limit after a lost response', null, [LOST, LIMITED, APPROVED], 'authorize, authorize, authorize', APPROVED],
   ['an outage after a lost response', null, [LOST, down(false), DECLINED], 'authorize, authorize, authorize', DECLINED],
-  ['a stored error', null, [LOST, down(true)], 'authorize, authorize', { ...UNAVAILABLE, isCardUnused: false }],
+  ['a stored error', null, [STORED, null, found('authorized')], 'authorize, search, search, read pi', APPROVED],
+  ['a refusal', null, [LOST, down(true)], 'authorize, authorize', { ...UNAVAILABLE, isCardUnused: false }],
   ['a slow bank', null, [new StillProcessingError('', 'pi'), found('authorized')], 'authorize, read pi', APPROVED],
   ['a retry', SAME_CARD, [APPROVED, found('captured')], 'authorize, read pi', APPROVED],
   ['a declined retry', SAME_CARD, [LIMITED, DECLINED], 'authorize, authorize', DECLINED],
@@ -82,6 +83,20 @@ it('P17: repeats a call with pauses that grow to 5 s, for ten minutes', async ()
   expect(count).toSatisfy((calls: number) => calls > 120 && calls < 150);
   await pass(60_000);
   expect(sent).toHaveLength(count);
+});
+
+it('P17: ends a payment with a stored error only if a search misses it after 90 s', async () => {
+  let search = async () => null;
+  const { authorize, announced, sent } = providerWith([STORED, () => search()]);
+  expect(await authorize()).toEqual(PROCESSING);
+  await pass(88_000);
+  search = () => Promise.reject(LOST);
+  await pass(60_000);
+  expect(announced).not.toHaveBeenCalled();
+  search = async () => null;
+  while (announced.mock.calls.length === 0) await pass(500);
+  expect(await authorize(SAME_CARD)).toEqual({ type: 'ended', reason: 'provider_error' });
+  expect(sent.filter((call) => call !== 'search')).toEqual(['authorize']);
 });
 
 it.each(['cancel', 'onApplicationShutdown'] as const)('stops repeating after %s', async (stop) => {

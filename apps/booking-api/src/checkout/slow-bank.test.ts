@@ -1,5 +1,6 @@
 /** Two instances of the API, whose requests wait 30 ms for a provider with single-use tokens and a search that lags. */
 import { randomUUID } from 'node:crypto';
+import { StoredServerError } from '@seatlog/payments';
 import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
 import { CheckoutStore } from '@seatlog/seat-lock';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, type MockInstance, onTestFinished, vi } from 'vitest';
@@ -31,7 +32,8 @@ const start = (options: ApiFixtureOptions = {}) =>
 const all = () => Array.fromAsync(provider.gateway.list());
 
 beforeAll(async () => {
-  provider = await startSimulator();
+  // With this draw, a change is executed before its server error.
+  provider = await startSimulator({ random: () => 0.4 });
   send = provider.gateway.authorize.bind(provider.gateway);
   first = await start({ maxReservations: 2, holdLimits: { MAX_SEATS_PER_CARD: 3 } });
   second = await start({ redisUrl: first.redisUrl });
@@ -236,9 +238,27 @@ it('P17: refuses new orders without sending their token while the provider is do
   await until(async () => (await statuses()).length === 20);
 });
 
-it('P17: ends an order whose server error the provider has stored', async () => {
+it('P17: keeps the seats after a stored server error, and completes the order with the payment behind it', async () => {
+  const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
   provider.configure({ serverErrorShare: 1 });
-  const { body } = await outcomeOf(first, card());
-  expect(body).toMatchObject({ code: 'PAYMENT_DECLINED', reason: 'provider_error' });
-  expect([await statuses(), await seatState()]).toEqual([[], { state: 'FREE' }]);
+  await reserve(first.app, request);
+  await until(() => find.mock.calls.length >= 2);
+  expect(await reserve(second.app, request)).toMatchObject(PROCESSING);
+  provider.configure({ searchLagMs: 0 });
+  onTestFinished(() => provider.configure({ searchLagMs: 60_000 }));
+  expect((await outcomeOf(second, request)).status).toBe(202);
+  expect([written().length, await statuses(), attemptsAtProvider()]).toEqual([1, ['authorized'], 1]);
+});
+
+it('P17: ends an order whose stored server error has left no payment, and accepts the next one', async () => {
+  const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
+  authorize.mockRejectedValueOnce(new StoredServerError('The request failed.'));
+  await reserve(first.app, request);
+  await until(() => find.mock.calls.length > 0);
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 90_000);
+  await until(async () => (await seatState())?.state === 'FREE');
+  expect((await outcomeOf(first, request)).body).toMatchObject({ code: 'PAYMENT_DECLINED', reason: 'provider_error' });
+  expect((await outcomeOf(first, { key: 'next', ...card() })).status).toBe(202);
+  expect(await statuses()).toEqual(['authorized']);
 });

@@ -60,13 +60,15 @@ let client: KafkaClient;
 let producer: ReturnType<KafkaClient['producer']>;
 let orphans: OrphansService;
 let seats = 0;
+/** Below 0.5, the provider executes a change before its server error. */
+let draw = 0;
 
 beforeAll(async () => {
   fixture = resources.use(await databaseFixture());
   payments = new PaymentRepository(fixture.database);
   orderRepository = new OrderRepository(fixture.database);
   catalogue = new CatalogueRepository(fixture.database);
-  provider = resources.use(await startSimulator());
+  provider = resources.use(await startSimulator({ random: () => draw }));
   provider.configure({ refundDelayMs: 0 });
   const topics = [paymentEvents, reservationEvents].map(({ name }) => ({ name }));
   const cluster = resources.use(await createTestCluster({ topics }));
@@ -232,15 +234,19 @@ it('P4: looks up an unknown outcome, so a provider that has forgotten the key re
   expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
 });
 
-it('P4: repeats a capture with a new key after a server error, which the provider would replay', async () => {
+it.for([0.4, 0.6])('P4: captures and refunds once after a stored server error (draw %d)', async (value) => {
+  draw = value;
   const paid = await buy();
-  const capture = provider.gateway.capture.bind(provider.gateway);
-  provider.configure({ serverErrorShare: 1 });
-  const spy = vi
-    .spyOn(provider.gateway, 'capture')
-    .mockImplementation((request) => capture(request).finally(() => provider.configure({ serverErrorShare: 0 })));
-  await settle();
-  expect([await atProvider(paid), spy.mock.calls.length]).toEqual([['captured', PRICE], 2]);
+  for (const call of ['capture', 'refund'] as const) {
+    const send = provider.gateway[call].bind(provider.gateway) as (request: object) => Promise<never>;
+    const recover = () => provider.configure({ serverErrorShare: 0 });
+    const spy = vi.spyOn(provider.gateway, call).mockImplementation((request) => send(request).finally(recover));
+    provider.configure({ serverErrorShare: 1 });
+    if (call === 'refund') await fixture.apply(...cancelled(paid));
+    await settle();
+    expect(spy).toHaveBeenCalledTimes(draw < 0.5 ? 1 : 2);
+  }
+  expect(await atProvider(paid)).toEqual(['captured', PRICE, PRICE]);
 });
 
 it('P2: refunds an order that is cancelled while the outcome of its capture is unknown', async () => {

@@ -17,6 +17,7 @@ export {
   ProviderUnavailableError,
   RateLimitedError,
   StillProcessingError,
+  StoredServerError,
   UnknownPaymentError,
 } from './payment-gateway.ts';
 export { isSimulatedPayment, providerOf } from './references.ts';

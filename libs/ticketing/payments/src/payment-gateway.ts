@@ -154,13 +154,21 @@ export class RateLimitedError extends Error {
 /** This request has authorized nothing. An earlier one with the same key may have, unless `isFinal`. */
 export class ProviderUnavailableError extends Error {
   readonly code = 'PAYMENT_UNAVAILABLE';
-  /** Every repetition would fail in the same way, for example because the provider has stored the error. */
+  /** Every repetition would fail in the same way, for example because the provider refuses the request as invalid. */
   readonly isFinal: boolean;
 
   constructor(message: string, { isFinal }: { readonly isFinal: boolean }) {
     super(message);
     this.isFinal = isFinal;
   }
+}
+
+/**
+ * The provider has stored a server error for this key, so a repetition cannot return the outcome. The card may be
+ * authorized, now or later, which only a lookup by attempt shows. Another key could authorize it a second time.
+ */
+export class StoredServerError extends Error {
+  readonly code = 'PAYMENT_SERVER_ERROR';
 }
 
 /** The provider is still working on an authorization with this key. */

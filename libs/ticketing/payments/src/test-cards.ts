@@ -8,7 +8,7 @@
 const KINDS = [
   'declined',
   'insufficient_funds',
-  // The provider fails instead of deciding.
+  // The provider refuses the request, without asking the bank.
   'unavailable',
   '3ds',
   'capture_fails',

@@ -6,6 +6,8 @@ import { AGAIN, causes, NO_SESSION } from './refusal-texts.ts';
 
 const OTHER_CARD = 'Please try another card.';
 const ASK = 'Please contact the organiser.';
+/** For a payment that the bank may have authorized. */
+const RESERVED = 'If your bank shows the amount as reserved, it will be released.';
 
 /** Cause and next step, by the reason of the provider. Banks do not say more about the other reasons. */
 const declines: Readonly<Record<string, readonly [string, string]>> = {
@@ -17,9 +19,9 @@ const declines: Readonly<Record<string, readonly [string, string]>> = {
   authentication_expired: ['The payment was not confirmed in time.', AGAIN],
   authentication_abandoned: ['You have cancelled the payment.', 'You can pay with another card.'],
   token_used: ['Your card details must be sent again.', 'Please press Pay once more.'],
-  provider_error: ['The payment provider could not complete the payment.', AGAIN],
-  expired: ['The payment was not completed in time.', AGAIN],
-  cancelled: ['The payment was cancelled.', AGAIN],
+  provider_error: ['The payment provider could not complete the payment.', `${RESERVED} ${AGAIN}`],
+  expired: ['The payment was not completed in time.', `${RESERVED} ${AGAIN}`],
+  cancelled: ['The payment was cancelled.', `${RESERVED} ${AGAIN}`],
   amount_too_small: ['This total is too small to be paid by card.', 'Please add a seat, or contact the organiser.'],
   amount_too_large: ['This total is too large for one payment.', 'Please order fewer seats at a time.'],
   invalid_amount: ['This total cannot be paid by card.', ASK],
@@ -78,8 +80,8 @@ export const paymentTexts = {
       },
       busy: { title: "It's very busy right now.", hint: isHeld ? 'Your seats are still held.' : 'You are in line.' },
       bank: {
-        title: 'Your bank is working on the payment.',
-        hint: "This can take a minute. Your seats stay held, so please don't pay again. This page continues on its own.",
+        title: "We're waiting for the result of your payment.",
+        hint: "This can take a few minutes. Your seats stay held, so please don't pay again. This page continues on its own.",
       },
       unknown: {
         title: "We're checking whether your order went through.",

@@ -25,7 +25,7 @@ const settingsSchema = z.strictObject({
   challengeShare: share,
   /** Changes that are executed, but whose response is a reset connection or a 504. */
   lostResponseShare: share,
-  /** Changes that fail with a 500, which is replayed for their idempotency key. */
+  /** Changes that fail with a 500, which is replayed for their idempotency key. Half of them are executed anyway. */
   serverErrorShare: share,
   /** Every request to the API gets a 503, and webhooks wait. */
   outage: z.boolean(),

@@ -24,7 +24,8 @@ const QUIET = { afterSweeps: 100, intervalMs: 2000 };
 const MAX_IN_FLIGHT = 20_000;
 
 const UNAVAILABLE = errorResponse(503, 'The provider is unavailable.');
-const CARD_UNAVAILABLE = { ...UNAVAILABLE, headers: { 'stripe-should-retry': 'false' } };
+/** A refusal, because no server error proves that nothing was authorized. */
+const CARD_UNAVAILABLE = errorResponse(400, 'The provider is unavailable for this card.');
 const KEY_IN_USE = errorResponse(409, 'Another request with this idempotency key is in progress.', {
   code: 'idempotency_key_in_use',
 });
@@ -139,8 +140,10 @@ export class Simulator {
   #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): Promise<ApiResponse> {
     const { serverErrorShare, keyLifetimeMs: lifetimeMs } = this.#settings;
     const action = (): object => {
-      if (this.#random() < serverErrorShare) throw new StripeApiError(500, 'The request failed.');
-      return execute();
+      const draw = this.#random();
+      if (draw >= serverErrorShare) return execute();
+      if (draw < serverErrorShare / 2) responseOf(execute);
+      throw new StripeApiError(500, 'The request failed.');
     };
     return this.#store.inNextTransaction(() =>
       key === undefined ? responseOf(action) : executeOnce(this.#store, { key, request: text, lifetimeMs }, action),

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { StoredServerError } from '../payment-gateway.ts';
 import { authorizationErrorOf, createStripeClient, send } from './stripe-client.ts';
 
 /** A provider that responds only when the test does. */
@@ -51,31 +51,21 @@ it.each([409, 429, 503])('P17: keeps waiting for a slow provider whose response 
   expect(await result).toMatchObject({ id: 'pi_1' });
 });
 
-it.each([401, 429])('P17: after a copy, the response %i to the original leaves the outcome unknown', async (status) => {
-  const { twins, authorize } = await setUp();
-  const result = authorize();
-  respond((await twins()).original, status);
-  expect(await result).toMatchObject({ type: 'StripeConnectionError' });
-});
+it.each([401, 429, 500])(
+  'P17: after a copy, the response %i to the original leaves the outcome unknown',
+  async (status) => {
+    const { twins, authorize } = await setUp();
+    const result = authorize();
+    respond((await twins()).original, status);
+    expect(await result).toMatchObject({ type: 'StripeConnectionError' });
+  },
+);
 
-it.each([
-  [409, { isFinal: true }],
-  [503, { type: 'StripeConnectionError' }],
-  [null, { type: 'StripeConnectionError' }],
-])('P17: a stored 500 is final only if the copy was refused (response to the copy: %s)', async (status, expected) => {
+it('P17: a replayed 500 holds for the request and its copy, and does not say that nothing was authorized', async () => {
   const { twins, authorize } = await setUp();
   const result = authorize();
-  const { original, copy } = await twins();
-  // While the clock stands still, no second copy is due.
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  onTestFinished(() => clock.mockRestore());
-  if (status !== null) {
-    respond(copy, status);
-    await once(copy.req.socket, 'close');
-    await sleep(50);
-  }
-  respond(original.setHeader('stripe-should-retry', 'false'), 500);
-  expect(await result).toMatchObject(expected);
+  respond((await twins()).copy.setHeader('idempotent-replayed', 'true'), 500);
+  expect(await result).toBeInstanceOf(StoredServerError);
 });
 
 it('copies a read, but no refund', async () => {

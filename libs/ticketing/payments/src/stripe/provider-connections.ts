@@ -27,8 +27,6 @@ type Response = Awaited<ReturnType<Stripe.HttpClient['makeRequest']>>;
 interface Exchange {
   readonly outgoing: ClientRequest;
   readonly response: Promise<Response>;
-  /** Set on a copy when the provider has responded that it did not execute it. */
-  isRefused?: boolean;
 }
 
 export class ProviderConnections {
@@ -57,7 +55,6 @@ export class ProviderConnections {
     try {
       const response = await Promise.race([original.response, overtaken.promise]);
       if (!isChange || copies.length === 0 || isOutcome(response)) return response;
-      if (response.getStatusCode() >= 500 && copies.every(({ isRefused }) => isRefused)) return response;
       throw new Error(`The provider responded with ${response.getStatusCode()}, but may have executed a copy`);
     } catch (cause) {
       // The caller must not conclude that nothing was executed. It would from the code of a refused connection, and from
@@ -86,7 +83,6 @@ export class ProviderConnections {
       copies.push(copy);
       const response = await copy.response.catch(() => null);
       if (isStopped) return;
-      copy.isRefused = response !== null && NOT_EXECUTED.has(response.getStatusCode());
       if (response === null || !isOutcome(response)) return copyAfter(this.#copyAfterMs);
       this.#unlimitedUntil = performance.now() + UNLIMITED_COPIES_MS;
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();

@@ -1,6 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Stripe } from 'stripe';
-import { ProviderUnavailableError, RateLimitedError, StillProcessingError } from '../payment-gateway.ts';
+import {
+  ProviderUnavailableError,
+  RateLimitedError,
+  StillProcessingError,
+  StoredServerError,
+} from '../payment-gateway.ts';
 import { ProviderConnections } from './provider-connections.ts';
 
 export interface StripeConnection {
@@ -48,9 +53,8 @@ export function authorizationErrorOf(error: unknown): unknown {
   const { message, statusCode, headers = {}, detail } = error;
   if (statusCode === 409) return new StillProcessingError(message);
   const isStored = headers['idempotent-replayed'] === 'true' || headers['stripe-should-retry'] === 'false';
-  if (isRefusal(error) || (isStored && statusCode !== undefined && statusCode >= 500)) {
-    return new ProviderUnavailableError(message, { isFinal: true });
-  }
+  if (isStored && statusCode !== undefined && statusCode >= 500) return new StoredServerError(message);
+  if (isRefusal(error)) return new ProviderUnavailableError(message, { isFinal: true });
   const { code = '' } = (detail ?? {}) as NodeJS.ErrnoException;
   const hasNotArrived = statusCode === 401 || statusCode === 403 || NOT_CONNECTED.has(code);
   return hasNotArrived ? new ProviderUnavailableError(message, { isFinal: false }) : error;

@@ -12,6 +12,7 @@ import {
   type PaymentNotification,
   RateLimitedError,
   StillProcessingError,
+  StoredServerError,
 } from '../payment-gateway.ts';
 import { configureSimulator } from '../simulator/control.ts';
 import { answerChallenge, signatureOf, startSimulator } from '../simulator/index.ts';
@@ -94,7 +95,7 @@ describe('the Stripe adapter with the simulated provider', () => {
         reason,
       })),
     );
-    await expect(authorize('tok_unavailable')).rejects.toThrow('unavailable');
+    await expect(authorize('tok_unavailable')).rejects.toMatchObject({ code: 'PAYMENT_UNAVAILABLE', isFinal: true });
     const cards = await Promise.all(['tok_a', 'tok_a', 'tok_b'].map((token) => authorize(token)));
     expect(new Set(cards.map((result) => 'cardFingerprint' in result && result.cardFingerprint)).size).toBe(2);
   });
@@ -193,8 +194,19 @@ describe('the Stripe adapter with the simulated provider', () => {
     expect(await refund(disputed)).toEqual({ type: 'refunded' });
   });
 
+  it.for([
+    [0.4, 'authorized'],
+    [0.6, undefined],
+  ] as const)('P17: only a search shows what a stored server error has done (draw %d: %s)', async ([draw, status]) => {
+    const { gateway } = await start({ settings: { serverErrorShare: 1, searchLagMs: 0 }, random: () => draw });
+    const request = payment('ctoken_ok_1');
+    await expect(gateway.authorize(request, never)).rejects.toThrow('failed');
+    await expect(gateway.authorize(request, never)).rejects.toThrow(StoredServerError);
+    expect((await gateway.find(request))?.status).toBe(status);
+  });
+
   it('replays a server error for its key, and executes a request again once the key is forgotten', async () => {
-    const { gateway, configure, capture } = await start();
+    const { gateway, configure, capture } = await start({ random: () => 0.6 });
     const refund = { reference: await capture(), refundId: 'a', ...euros(100), ...key() };
     configure({ serverErrorShare: 1 });
     await expect(gateway.refund(refund)).rejects.toThrow('failed');

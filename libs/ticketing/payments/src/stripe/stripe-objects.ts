@@ -45,8 +45,8 @@ interface CardError {
   readonly decline_code?: string | undefined;
 }
 
-export function declineReasonOf(error: CardError | null): string {
-  return DECLINE_REASONS[error?.decline_code ?? ''] ?? DECLINE_REASONS[error?.code ?? ''] ?? 'declined';
+export function declineReasonOf(error: CardError): string {
+  return DECLINE_REASONS[error.decline_code ?? ''] ?? DECLINE_REASONS[error.code ?? ''] ?? 'declined';
 }
 
 /** False for the other payments of the account. */
@@ -81,7 +81,8 @@ export function toPayment(
 
 function reasonOf(intent: Stripe.PaymentIntent, status: PaymentStatus): string | null {
   const { cancellation_reason: reason, last_payment_error: error } = intent;
-  if (status === 'declined') return declineReasonOf(error);
+  // A server error can leave a payment that no bank has seen.
+  if (status === 'declined') return error === null ? 'provider_error' : declineReasonOf(error);
   if (status !== 'cancelled') return null;
   return reason === 'automatic' || reason === 'expired' ? 'expired' : (error?.decline_code ?? 'cancelled');
 }
