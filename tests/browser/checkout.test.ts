@@ -153,12 +153,12 @@ describe('the checkout', { tags: 'chromium' }, () => {
   it('P7: does not call a payment failed whose outcome it cannot see, and names blocked cookies', async () => {
     const shop = await startShop();
     const page = await openPage('about:blank');
-    for (const [status, code, cause] of [
-      [404, 'NOT_FOUND', 'you ordered in another browser'],
-      [409, 'SALE_NOT_STARTED', "can't see the result"],
-      [401, 'SESSION_REQUIRED', 'allow cookies'],
+    for (const [status, code, members, cause] of [
+      [404, 'NOT_FOUND', {}, 'you ordered in another browser'],
+      [404, 'NOT_FOUND', { orderId: 'o', reason: 'outcome_unknown' }, "can't tell whether your order went through"],
+      [401, 'SESSION_REQUIRED', {}, 'allow cookies'],
     ] as const) {
-      const json = new BookingError(status, code).problem;
+      const json = new BookingError(status, code, members).problem;
       await page.route(/challenges|reservations/, (route) => route.fulfill({ status, json }));
       await page.goto(`${shop.url}/hall/spring-gala/payment/o`);
       await page.getByText(cause).waitFor();
@@ -167,6 +167,23 @@ describe('the checkout', { tags: 'chromium' }, () => {
     }
     await page.getByRole('link', { name: 'My tickets' }).click();
     await page.getByText("we can't find your orders. Please allow cookies").waitFor();
+  });
+
+  it('P7: names the cause of a refusal after 3-D Secure, and leads back to the seats', async () => {
+    const shop = await startShop();
+    const page = await openPage('about:blank');
+    for (const [status, code, cause] of [
+      [409, 'SALE_NOT_STARTED', 'The sale has not started yet.'],
+      [409, 'SALE_ENDED', 'The sale has ended.'],
+      [404, 'NOT_FOUND', 'These seats are no longer for sale.'],
+      [403, 'PLACE_REQUIRED', 'has been used for another order.'],
+    ] as const) {
+      const json = new BookingError(status, code, { orderId: 'o' }).problem;
+      await page.route('**/challenges/o', (route) => route.fulfill({ status, json }));
+      await page.goto(`${shop.url}/hall/spring-gala/payment/o`);
+      await page.getByText(`${cause} You haven't been charged.`).getByText('it will be released').waitFor();
+      expect(await page.locator('main a[href="/hall/spring-gala"]').count()).toBe(1);
+    }
   });
 
   it.each(['SALE_ENDED', 'BASKET_GONE'])('W8: does not take %s for the outcome of an earlier request', async (code) => {

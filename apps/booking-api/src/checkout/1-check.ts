@@ -18,8 +18,8 @@ export class CheckStep {
     assertKnown(seatIds, entry);
     const invalid = sizeProblem(seatIds.length, entry) ?? contactProblem(command, entry);
     const refusal = saleProblem(entry.event, Date.now()) ?? invalid;
-    // Otherwise early requests would lock seats when the sale starts.
-    if (refusal?.code === 'SALE_NOT_STARTED') throw refusal;
+    // Otherwise early requests would lock seats when the sale starts. A resumed order has seats to release.
+    if (refusal?.code === 'SALE_NOT_STARTED' && command.resumption === undefined) throw refusal;
     const orderId = orderIdOf(command);
     const turn = this.queue.turnOf(command, orderId);
     // The event's rules may have become stricter since the first attempt of a retry.

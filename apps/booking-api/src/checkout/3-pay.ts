@@ -30,6 +30,11 @@ export class PayStep {
 
   async pay(order: LockedOrder): Promise<Payment> {
     if (totalOf(order) === 0) return NO_PAYMENT;
+    const { refusal } = order.request;
+    // The sale was postponed while the order waited for the bank or for 3-D Secure.
+    if (refusal?.code === 'SALE_NOT_STARTED' && isUnpublished(order)) {
+      throw new StepFailure({ type: 'refused', problem: refusal }, order.challenge?.reference);
+    }
     const result = await order.request.command.timer.measure('payment', this.#authorizeOnce(order));
     if (result.type === 'approved' || result.type === 'action-required') await this.#limitCard(order, result);
     if (result.type !== 'approved') throw new StepFailure(result);

@@ -77,7 +77,7 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
     return this.shutdown.step('challenges', STOP_TIMEOUT_MS, () => Promise.all(this.#sweeps));
   }
 
-  /** Returns the response of the order, or throws why there is none. */
+  /** Returns the response of the order, or throws why there is none. A refusal of the order itself has its `orderId`. */
   async resume(sessionId: string, eventId: string, orderId: string, resumption: Resumption): Promise<string> {
     const challenge = await this.challenges.read(orderId);
     if (challenge?.sessionId !== sessionId || challenge.eventId !== eventId) {
@@ -85,7 +85,7 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
     }
     const outcome = 'outcome' in challenge ? challenge.outcome : await this.#placeAgain(challenge, resumption);
     if ('body' in outcome) return outcome.body;
-    throw new BookingProblem(outcome.code, undefined, { members: outcome.members });
+    throw new BookingProblem(outcome.code, undefined, { members: { ...outcome.members, orderId } });
   }
 
   /** Checks the challenges that are due. The interval doubles, because each check counts against the provider's limit. */
@@ -135,10 +135,12 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
 function toFinalOutcome(error: unknown, { isUnpublished }: OpenChallenge): ChallengeOutcome {
   if (!(error instanceof BookingProblem) || error.status >= 500) throw error;
   if (error.code === 'PAYMENT_ACTION_REQUIRED' || error.code === 'IDEMPOTENCY_IN_FLIGHT') throw error;
+  // The order may be in the log. Only the provider and the queue can prove that it has bought nothing.
+  if (isUnpublished === false && error.code !== 'PAYMENT_DECLINED' && error.code !== 'PLACE_REQUIRED') {
+    return { code: 'NOT_FOUND', members: { reason: 'outcome_unknown' } };
+  }
   // The attempt no longer exists, because another request has ended it or Redis has lost it.
-  const isGone = error.code === 'BASKET_GONE' || error.code === 'IDEMPOTENCY_MISMATCH';
-  // The order may be in the log, so its payment must not be reported as declined.
-  if (isGone && isUnpublished === false) return { code: 'NOT_FOUND', members: {} };
+  const isGone = error.code === 'BASKET_GONE' || error.code === 'IDEMPOTENCY_MISMATCH' || error.code === 'VALIDATION';
   const { code, members } = isGone ? paymentProblem({ type: 'ended', reason: 'cancelled' }) : error;
   return { code, members };
 }

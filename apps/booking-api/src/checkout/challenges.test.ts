@@ -1,9 +1,12 @@
+import { BookingProblem } from '@seatlog/booking';
 import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/payments/simulator';
 import { CheckoutStore } from '@seatlog/seat-lock';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ApiFixture, apiFixture, EVENT, reserve, seat, sessionHeader } from '../testing/api-fixture.ts';
 import { CHALLENGE_TIMEOUT_MS, ChallengeStore } from './challenge-store.ts';
 import { ChallengeService } from './challenge.service.ts';
+import type { EventOnSale } from './order.ts';
+import { Catalogue } from './ports.ts';
 
 describe('orders with a provider that has state, on two instances of the API', () => {
   let provider: LocalSimulator;
@@ -165,6 +168,55 @@ describe('orders with a provider that has state, on two instances of the API', (
       expect((await call(first, 'POST', path)).body).toMatchObject({ status: 402, reason: `authentication_${how}` });
     },
   );
+
+  describe('after the event has changed during 3-D Secure', () => {
+    const postponed = (entry: EventOnSale) => ({
+      ...entry,
+      event: { ...entry.event, saleStartsAt: new Date('2999-01-01') },
+    });
+    const withoutSeats = (entry: EventOnSale) => ({ ...entry, prices: new Map() });
+    const ended = () => {
+      throw new BookingProblem('SALE_ENDED');
+    };
+    async function returnAfter(change: (entry: EventOnSale) => EventOnSale, { mayBeWritten = false } = {}) {
+      const { orderId, challengeUrl, path, webhook } = await startChallenge();
+      await answerChallenge(challengeUrl, 'pass');
+      if (mayBeWritten) {
+        first.publisher.outcomes.push('unknown');
+        await webhook(first);
+      }
+      const catalogue = first.app.get(Catalogue);
+      const entry = catalogue.find(EVENT);
+      vi.spyOn(catalogue, 'find').mockImplementation(() => change(entry));
+      const outcome = await call(first, 'POST', path);
+      expect(outcome.body.orderId).toBe(orderId);
+      expect(await call(second, 'POST', path)).toEqual(outcome);
+      return outcome;
+    }
+
+    it('P2, P7: cancels the payment and frees the seats if the sale is postponed', async () => {
+      expect((await returnAfter(postponed)).body.code).toBe('SALE_NOT_STARTED');
+      expect([written(), await statuses(), await seatState()]).toEqual([[], ['cancelled'], { state: 'FREE' }]);
+    });
+
+    it('P7: completes an order of a postponed sale that may be in the log', async () => {
+      expect((await returnAfter(postponed, { mayBeWritten: true })).status).toBe(202);
+      expect(await statuses()).toEqual(['authorized']);
+    });
+
+    it.for([
+      ['NOT_FOUND', withoutSeats],
+      ['SALE_ENDED', ended],
+    ] as const)('P7: refuses the order with %s', async ([code, change]) => {
+      const { body } = await returnAfter(change);
+      expect([body.code, body.reason, written()]).toEqual([code, undefined, []]);
+    });
+
+    it.for([withoutSeats, ended])('P7: does not call an order refused that may be in the log (%#)', async (change) => {
+      const { body } = await returnAfter(change, { mayBeWritten: true });
+      expect(body).toMatchObject({ code: 'NOT_FOUND', reason: 'outcome_unknown' });
+    });
+  });
 
   it('P7: starts no second payment if Redis has lost the attempt', async () => {
     const { path } = await startChallenge();

@@ -19,6 +19,8 @@ const OrderOutcome = (): MethodDecorator =>
       'PAYMENT_ACTION_REQUIRED',
       'PAYMENT_DECLINED',
       'PLACE_REQUIRED',
+      'SALE_NOT_STARTED',
+      'SALE_ENDED',
       'NOT_FOUND',
       'IDEMPOTENCY_IN_FLIGHT',
       'OVERLOADED',

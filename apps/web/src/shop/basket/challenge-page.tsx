@@ -27,7 +27,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
   /** Null until the server has a result. */
   const problem = useSignal<Problem | null>(null);
   const delay = useSignal<'bank' | 'unknown' | null>(null);
-  /** Whether the seats are back in the basket after a failure; null if that is not known. */
+  /** Whether the seats are back in the basket after a failure; null if that is not known, or they are not on sale. */
   const isHeld = useSignal<boolean | null>(null);
   const method = isAbandoning.value ? 'DELETE' : 'POST';
 
@@ -50,7 +50,8 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
           }
           if (reply.problem?.reason === 'authentication_abandoned')
             return navigation.current.route(`/hall/${eventId}`, true);
-          if (isUnpaid(reply.problem)) isHeld.value = await hasBasket(eventId);
+          const isOnSale = reply.problem?.code.startsWith('SALE_') !== true;
+          if (isUnpaid(reply.problem) && isOnSale) isHeld.value = await hasBasket(eventId);
           problem.value = reply.problem;
           if (!isWaiting) return;
           await pause(POLL_MS);
@@ -96,11 +97,12 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
             </div>
           </>
         )}
-        {title === texts.unknown.title && <UnknownOutcome hasSession={problem.value?.code !== 'SESSION_REQUIRED'} />}
+        {title === texts.unknown.title && <UnknownOutcome problem={problem.value} />}
         {problem.value !== null && isUnpaid(problem.value) && (
           <>
             <p class="message alarm" role="alert">
               {texts.problem(problem.value, false, hasDoubt(eventId))}{' '}
+              {problem.value.code !== 'PAYMENT_DECLINED' && `${texts.reserved} `}
               {isHeld.value !== null && texts.afterFailure(isHeld.value)}
             </p>
             {hasDoubt(eventId) && <DoubtNotice isEarlier />}
@@ -121,9 +123,10 @@ function Performance({ eventId }: { readonly eventId: string }) {
   return event.type === 'loaded' && <b>{performanceName(event.value)}</b>;
 }
 
-/** This route starts no new attempt, so a missing place is also the outcome of the buyer's own. */
+/** A refusal with `orderId` is the outcome of this order. Any other one is about the request, such as its session. */
 function isUnpaid(problem: Problem | null): boolean {
-  return provesUnpaid(problem) || problem?.code === 'PLACE_REQUIRED';
+  if (problem?.orderId === undefined) return provesUnpaid(problem);
+  return problem.challengeUrl === undefined && problem.reason !== 'outcome_unknown';
 }
 
 function titleOf(problem: Problem | null): string {
@@ -133,11 +136,11 @@ function titleOf(problem: Problem | null): string {
 }
 
 /** A bank's app can return to another browser. Anyone may have this address, so the page says nothing about the order. */
-function UnknownOutcome({ hasSession }: { readonly hasSession: boolean }) {
-  const { cause, noCookies, warning, next } = texts.unknown;
+function UnknownOutcome({ problem }: { readonly problem: Problem | null }) {
+  const { cause, warning, next } = texts.unknown;
   return (
     <>
-      <p role="status">{hasSession ? cause : noCookies}</p>
+      <p role="status">{cause(problem)}</p>
       <p>
         <b>{warning}</b> {next}
       </p>

@@ -96,6 +96,7 @@ export const paymentTexts = {
   toBank: 'Continue to your bank',
   otherCard: 'Use another card',
   notPaid: 'The payment did not go through',
+  reserved: RESERVED,
   afterFailure: (isHeld: boolean) => (isHeld ? 'Your seats are held for a short time.' : hallTexts.expired),
   chooseAgain: 'Choose seats again',
   backToSeats: 'Back to your seats',
@@ -104,10 +105,14 @@ export const paymentTexts = {
   toTickets: 'Check my tickets',
   unknown: {
     title: 'Look for your tickets where you ordered',
-    cause:
-      "This page can't see the result of your payment. That usually means that you ordered in another browser or app, or more than a day ago.",
-    noCookies:
-      "This page can't see the result of your payment, because this browser doesn't send the shop's cookie. If you ordered here, please allow cookies and reload the page.",
+    cause: (problem: Problem | null): string => {
+      if (problem?.code === 'SESSION_REQUIRED') {
+        return "This page can't see the result of your payment, because this browser doesn't send the shop's cookie. If you ordered here, please allow cookies and reload the page.";
+      }
+      return problem?.code === 'NOT_FOUND' && problem.orderId === undefined
+        ? "This page can't see the result of your payment. That usually means that you ordered in another browser or app, or more than a day ago."
+        : "We can't tell whether your order went through.";
+    },
     warning: "Please don't pay again before you have checked.",
     next: 'If the payment went through, your tickets are under My tickets in the browser or app in which you chose the seats. If you gave an email address, we also send them there.',
   },
