@@ -4,7 +4,7 @@ import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { expect, it, onTestFinished } from 'vitest';
 import { delayAfter, isFinal, MailServer } from './mail-server.ts';
 
-async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000) {
+async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000, minSetupSilenceMs = 600_000) {
   const options = { disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 1 };
   const smtp = new SMTPServer({ ...options, ...handlers }).on('error', () => {});
   const socket = smtp.listen(0, '127.0.0.1');
@@ -14,6 +14,7 @@ async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000) {
     `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`,
     'shop@example.org',
     minSilenceMs,
+    minSetupSilenceMs,
   );
   onTestFinished(() => server.close(0));
   const send = async (name: string): Promise<string> => {
@@ -118,6 +119,15 @@ it.each([1, 10])(
     expect(used).toHaveLength(count);
   },
 );
+
+it('E10: gives up one connection that is silent before the envelope, and waits for a slow greeting on the next', async () => {
+  const greetings: (() => void)[] = [];
+  const { send } = await connect({ onConnect: (_session, done) => void greetings.push(done) }, 600_000, 2000);
+  const outcome = send('anna');
+  await expect.poll(() => greetings, { timeout: 60_000 }).toHaveLength(2);
+  greetings[1]?.();
+  expect(await outcome).toBe('SENT');
+});
 
 it('E10: waits for a server that is slow before or after the text, and sends each text once', async () => {
   const texts: (() => void)[] = [];

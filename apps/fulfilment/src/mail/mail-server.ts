@@ -6,13 +6,21 @@ import type { MailMessage } from '@seatlog/contracts';
 import { createTransport, type Transporter } from 'nodemailer';
 
 export const CONNECTIONS = 5;
-/** RFC 5321, 4.5.3.2. A server may have delivered a mail whose response the sender did not wait for. */
-const TIMEOUTS = { connectionTimeout: 20_000, greetingTimeout: 5 * 60_000, socketTimeout: 10 * 60_000 };
+/**
+ * RFC 5321, 4.5.3.2. A server may have delivered a mail whose response the sender did not wait for. Nodemailer counts the
+ * greeting against `connectionTimeout` too.
+ */
+const TIMEOUTS = { connectionTimeout: 5 * 60_000, greetingTimeout: 5 * 60_000, socketTimeout: 10 * 60_000 };
 /**
  * A connection counts as silent if the server has not asked for the text of a mail within this time, or within twice the
  * time that it took for the last one. The server has nothing of the mail then, so it can go over a new connection.
  */
 const MIN_SILENCE_MS = 10_000;
+/**
+ * The same for the time until a mail has a connection that is logged in. It is longer, because it includes the wait for a
+ * place in the pool, and because some servers delay their greeting on purpose.
+ */
+const MIN_SETUP_SILENCE_MS = 28_000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
 /** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
@@ -61,6 +69,7 @@ interface Transfer {
 export class MailServer {
   readonly #url: string;
   readonly #minSilenceMs: number;
+  readonly #minSetupSilenceMs: number;
   readonly #from: string;
   /** By the header Message-ID. */
   readonly #transfers = new Map<string, Transfer>();
@@ -69,10 +78,11 @@ export class MailServer {
   #lastEnvelopeMs = 0;
   #isClosed = false;
 
-  constructor(url: string, from: string, minSilenceMs = MIN_SILENCE_MS) {
+  constructor(url: string, from: string, minSilenceMs = MIN_SILENCE_MS, minSetupSilenceMs = MIN_SETUP_SILENCE_MS) {
     this.#url = url;
     this.#from = from;
     this.#minSilenceMs = minSilenceMs;
+    this.#minSetupSilenceMs = minSetupSilenceMs;
     this.#pool = this.#openPool();
   }
 
@@ -112,7 +122,10 @@ export class MailServer {
       // The pool calls this function when the mail has a connection, before it sends the envelope.
       message.processFunc((text) => {
         const transfer = this.#transfers.get(message.messageId());
-        if (transfer !== undefined) this.#watchEnvelope(transfer, pool);
+        if (transfer !== undefined) {
+          transfer.hasConnection = true;
+          this.#watchSilence(transfer, pool, this.#minSilenceMs);
+        }
         return Readable.from(this.#handOver(transfer, text, performance.now()), { objectMode: false });
       });
       done();
@@ -120,11 +133,10 @@ export class MailServer {
     return pool;
   }
 
-  #watchEnvelope(transfer: Transfer, pool: Transporter): void {
-    transfer.hasConnection = true;
+  #watchSilence(transfer: Transfer, pool: Transporter, minMs: number): void {
     transfer.cancelTimer?.();
     if (transfer.silence.signal.aborted) return;
-    transfer.cancelTimer = peerTimers.schedule(Math.max(this.#minSilenceMs, 2 * this.#lastEnvelopeMs), () => {
+    transfer.cancelTimer = peerTimers.schedule(Math.max(minMs, 2 * this.#lastEnvelopeMs), () => {
       transfer.silence.abort();
       if (pool !== this.#pool) return;
       // The idle connections are probably silent too. The busy ones finish their mails.
@@ -147,6 +159,7 @@ export class MailServer {
     const signal = transfer.silence.signal.aborted ? undefined : transfer.silence.signal;
     const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
     transfer.hasConnection = false;
+    this.#watchSilence(transfer, pool, this.#minSetupSilenceMs);
     try {
       await pool.sendMail({ ...message, from: this.#from, messageId, attachments, signal });
     } catch (error) {
