@@ -13,6 +13,7 @@ export {
   formatMoney,
   formatPrice,
   MAX_AMOUNT,
+  minChargeOf,
   moneySchema,
   totalSchema,
   type Money,

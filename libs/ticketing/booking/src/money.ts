@@ -26,6 +26,28 @@ export function decimalsOf(currency: string): number {
   return /BHD|IQD|JOD|KWD|LYD|OMR|TND/.test(currency) ? 3 : 2;
 }
 
+/** Stripe's smallest charges in common currencies. */
+const MIN_CHARGES: Readonly<Record<string, number>> = {
+  AUD: 50,
+  CAD: 50,
+  CHF: 50,
+  CZK: 1500,
+  DKK: 250,
+  EUR: 50,
+  GBP: 30,
+  HUF: 17_500,
+  JPY: 50,
+  NOK: 300,
+  PLN: 200,
+  SEK: 300,
+  USD: 50,
+};
+
+/** The smallest total that the payment provider accepts. It is 1 for a currency whose minimum is not known. */
+export function minChargeOf(currency: string): number {
+  return MIN_CHARGES[currency] ?? 1;
+}
+
 /** By currency. Creating a format takes far longer than using it. */
 const formats = new Map<string, Intl.NumberFormat>();
 

@@ -1,4 +1,5 @@
 /** Combines a plan with the prices, flags, blocked seats and standing areas of the event file. */
+import { formatMoney, minChargeOf } from '@seatlog/booking';
 import { quoted } from '@seatlog/runtime';
 import { type Hall, type HallArea, type HallSection, type Position, seatFlags } from '@seatlog/seating-plans';
 import { assignSeatIds, type LabelledSeat, sectionIdsOf } from '@seatlog/seating-plans/definitions';
@@ -53,6 +54,7 @@ export function buildHall(plan: DraftPlan, context: Context): Hall {
     problems.add({ source, at: ['stage'] }, 'stage needs a plan whose seats have positions');
   }
   problems.throwIfAny();
+  warnOfLowPrices(seats, context);
   const colors = new Map(plan.categories.map(({ name, color }) => [renamed.get(name) ?? name, color]));
   return {
     categories: [...new Set(seats.map(({ category }) => category))].map((name) => ({ name, color: colors.get(name) })),
@@ -204,6 +206,19 @@ function standingSeats({ settings, source, problems }: Context): LabelledSeat[] 
     };
     return Array.from({ length: capacity }, () => seat);
   });
+}
+
+/** A low price is valid, because an order of several seats can reach the minimum. */
+function warnOfLowPrices(seats: readonly LabelledSeat[], { settings: { currency }, source, problems }: Context): void {
+  const amount = minChargeOf(currency);
+  const low = seats.filter(({ price, blocked }) => price > 0 && price < amount && !blocked);
+  if (low.length === 0) return;
+  const categories = listNames(new Set(low.map(({ category }) => category)));
+  const minimum = formatMoney({ amount, currency });
+  problems.warn(
+    { source, at: [] },
+    `seats in ${categories} cost less than ${minimum}, and the payment provider declines an order below that total; raise the price, or write 0 for a free seat`,
+  );
 }
 
 function findBox(areas: readonly HallArea[], name: string): HallSection['box'] {

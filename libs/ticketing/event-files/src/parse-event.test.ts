@@ -196,6 +196,20 @@ describe('text with #', () => {
   });
 });
 
+it.each([
+  ['EUR', 'prices: { A: 0.49 }', ['"A" cost less than €0.50']],
+  ['EUR', 'standing: [{ name: Floor, capacity: 9, price: 0.01 }]', ['"Floor" cost less than €0.50']],
+  ['CZK', 'prices: { A: 14 }', ['15.00']],
+  ['EUR', 'prices: { A: 0.50 }', []],
+  ['GBP', 'prices: { A: 0.30 }', []],
+  ['EUR', 'prices: { A: 0 }', []],
+  ['EUR', 'prices: { A: 0.49 }\nblocked: [A]', []],
+])('warns only of a price on sale that is below the minimum of the provider: %s, %j', (currency, lines, expected) => {
+  const yaml = `${HEAD.replace('EUR', currency)}sections: [{ name: A, rows: 2, seats: 2, price: 20 }]\n${lines}\n`;
+  const messages = parseTexts(yaml).warnings.map(({ message }) => message);
+  expect(messages).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
 it('`events init` says where the seats of each category are', () => {
   const csv = 'section,seat,category\nStalls,1,4711\nBalcony,1,4711\nBalcony,2,4711\nBalcony,3,0815';
   const plan = { name: 'a.csv', bytes: Buffer.from(csv) };

@@ -1,5 +1,5 @@
 /** The payments, refunds and disputes of the simulated provider, and the rules of their states. */
-import { decimalsOf } from '@seatlog/booking';
+import { decimalsOf, minChargeOf } from '@seatlog/booking';
 import { SIMULATOR_PREFIX } from '../references.ts';
 import { isReusableCard, testCardOf } from '../test-cards.ts';
 import {
@@ -18,8 +18,6 @@ import {
 import type { SimulatorSettings } from './settings.ts';
 import type { Store } from './store.ts';
 
-/** Stripe's smallest charges in some common currencies. */
-const MIN_AMOUNTS: Readonly<Record<string, number>> = { usd: 50, eur: 50, chf: 50, cad: 50, aud: 50, gbp: 30, jpy: 50 };
 const MAX_ROWS_PER_SWEEP = 500;
 const MISSING = { code: 'resource_missing' };
 
@@ -68,7 +66,7 @@ export class Account {
   }
 
   authorize(request: NewPayment): Payment {
-    if (request.amount < (MIN_AMOUNTS[request.currency] ?? 1)) {
+    if (request.amount < minChargeOf(request.currency.toUpperCase())) {
       throw new StripeApiError(400, 'The amount is below the smallest charge.', { code: 'amount_too_small' });
     }
     const state = this.#decide(request.cardToken);
