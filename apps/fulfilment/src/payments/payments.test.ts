@@ -60,15 +60,13 @@ let client: KafkaClient;
 let producer: ReturnType<KafkaClient['producer']>;
 let orphans: OrphansService;
 let seats = 0;
-/** Below 0.5, the provider executes a change before its server error. */
-let draw = 0;
 
 beforeAll(async () => {
   fixture = resources.use(await databaseFixture());
   payments = new PaymentRepository(fixture.database);
   orderRepository = new OrderRepository(fixture.database);
   catalogue = new CatalogueRepository(fixture.database);
-  provider = resources.use(await startSimulator({ random: () => draw }));
+  provider = resources.use(await startSimulator({ random: () => 0.4 }));
   provider.configure({ refundDelayMs: 0 });
   const topics = [paymentEvents, reservationEvents].map(({ name }) => ({ name }));
   const cluster = resources.use(await createTestCluster({ topics }));
@@ -234,17 +232,16 @@ it('P4: looks up an unknown outcome, so a provider that has forgotten the key re
   expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
 });
 
-it.for([0.4, 0.6])('P4: captures and refunds once after a stored server error (draw %d)', async (value) => {
-  draw = value;
+it.for([1, 2])('P4: captures and refunds once after a stored server error, if call %i is executed', async (calls) => {
   const paid = await buy();
   for (const call of ['capture', 'refund'] as const) {
     const send = provider.gateway[call].bind(provider.gateway) as (request: object) => Promise<never>;
     const recover = () => provider.configure({ serverErrorShare: 0 });
-    const spy = vi.spyOn(provider.gateway, call).mockImplementation((request) => send(request).finally(recover));
-    provider.configure({ serverErrorShare: 1 });
+    const spy = vi.spyOn(provider.gateway, call).mockImplementation((each: object) => send(each).finally(recover));
+    provider.configure({ serverErrorShare: 1 / calls }); // The draw of 0.4 is executed if it is below half the share.
     if (call === 'refund') await fixture.apply(...cancelled(paid));
     await settle();
-    expect(spy).toHaveBeenCalledTimes(draw < 0.5 ? 1 : 2);
+    expect(spy).toHaveBeenCalledTimes(calls);
   }
   expect(await atProvider(paid)).toEqual(['captured', PRICE, PRICE]);
 });
