@@ -45,7 +45,7 @@ export { processStartTime, identityOf, isAlive, type ProcessIdentity } from './p
 export { REDIS_IMAGE } from './redis/redis-container.ts';
 export { supervise, type SupervisedProcess } from './supervise.ts';
 export type { StagehandOrder, StagehandReport } from './stagehand/messages.ts';
-export { removeCluster } from './postgres/external-clusters.ts';
-export { endOrphanedServer } from './postgres/postgres-cluster.ts';
-export { reachablePath, userForPostgres } from './postgres/unprivileged-user.ts';
+export { adoptExternalCluster, removeExternalCluster } from './postgres/external-clusters.ts';
+export { clusterOf, endOrphanedServer, hasCluster, hasRunPostgres } from './postgres/postgres-cluster.ts';
+export { returnToOwner } from './postgres/unprivileged-user.ts';
 export { waitForAll } from './wait-for-all.ts';

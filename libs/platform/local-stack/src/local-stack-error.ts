@@ -1,5 +1,6 @@
 /** Stable codes of `LocalStackError`. */
 export type LocalStackErrorCode =
+  | 'DATABASE_MISSING'
   | 'FOLDER_IN_USE'
   | 'FOLDER_NEWER'
   | 'FOLDER_NOT_OURS'

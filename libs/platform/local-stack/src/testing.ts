@@ -72,5 +72,6 @@ function createFolder(): string {
   chmodSync(folder, 0o755);
   return folder;
 }
+export { externalPathOf } from './postgres/external-clusters.ts';
 export { ScriptedProcess } from './testing/scripted-process.ts';
 export { startSleeper } from './testing/sleeper.ts';

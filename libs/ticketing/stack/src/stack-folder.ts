@@ -8,25 +8,30 @@ import { randomBytes } from 'node:crypto';
 import {
   accessSync,
   constants,
+  existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import {
+  clusterOf,
   endOrphanedServer,
   endOrphans,
   type FolderLock,
+  hasCluster,
+  hasRunPostgres,
   isLock,
   LocalStackError,
   lockHolder,
-  reachablePath,
-  removeCluster,
+  removeExternalCluster,
+  returnToOwner,
   tryLock,
-  userForPostgres,
 } from '@seatlog/local-stack';
 
 const MARKER = 'layout.json';
@@ -34,6 +39,7 @@ const LOCK = 'stack.lock';
 /** The Finder of macOS leaves the first in any folder that it shows, and an empty ext4 disk has the second. */
 const SYSTEM_FILES = ['.DS_Store', 'lost+found'];
 const VERSION = 1;
+const ORDER_SEGMENTS = 'broker-*/reservation-events-*/*.log';
 const SECRET_BYTES = 32;
 
 export class StackFolder {
@@ -49,13 +55,14 @@ export class StackFolder {
   static claim(dataDirectory: string): StackFolder {
     try {
       mkdirSync(dataDirectory, { recursive: true });
-      accessSync(dataDirectory, constants.W_OK);
+      for (const folder of [dataDirectory, clusterOf(dataDirectory)].filter(existsSync))
+        accessSync(folder, constants.W_OK);
     } catch (cause) {
       throw new LocalStackError(
         'FOLDER_NOT_WRITABLE',
         `Cannot write to ${dataDirectory}: ${(cause as Error).message}`,
         {
-          hint: 'Use another folder for the data, or change its permissions.',
+          hint: 'Use another folder for the data, or make yourself its owner with `sudo chown -R`.',
           cause,
         },
       );
@@ -86,7 +93,11 @@ export class StackFolder {
   }
 
   release(): void {
-    this.#lock.release();
+    try {
+      returnToOwner(this.#dataDirectory);
+    } finally {
+      this.#lock.release();
+    }
   }
 
   /**
@@ -94,11 +105,10 @@ export class StackFolder {
    * same number of brokers.
    */
   async prepare(brokers: number, fresh: boolean): Promise<void> {
-    const cluster = reachablePath(userForPostgres(), join(this.#dataDirectory, 'postgres'));
     await endOrphans(this.#dataDirectory);
-    await endOrphanedServer(cluster);
+    await endOrphanedServer(clusterOf(this.#dataDirectory));
     if (fresh) {
-      removeCluster(cluster);
+      await removeExternalCluster(this.#dataDirectory);
       for (const name of readdirSync(this.#dataDirectory)) {
         if (name !== LOCK && !SYSTEM_FILES.includes(name))
           rmSync(join(this.#dataDirectory, name), { recursive: true, force: true });
@@ -114,6 +124,27 @@ export class StackFolder {
         { hint: 'Use another data directory, or start fresh, which deletes the data.' },
       );
     }
+  }
+
+  /**
+   * Throws if the database is missing although the log has orders, because an empty one must not take its place. The log
+   * of external brokers is not in this directory, so it is assumed to have orders if a database has run here.
+   */
+  checkDatabase(hasExternalBrokers: boolean): void {
+    const folder = this.#dataDirectory;
+    if (hasCluster(folder)) return;
+    const hasOrders = globSync(ORDER_SEGMENTS, { cwd: folder }).some((file) => statSync(join(folder, file)).size > 0);
+    if (!hasOrders && !(hasExternalBrokers && hasRunPostgres(folder))) return;
+    throw new LocalStackError(
+      'DATABASE_MISSING',
+      `The database ${clusterOf(folder)} is missing, but the log ${hasOrders ? 'has' : 'may have'} orders, so nothing was started`,
+      {
+        hint:
+          'Put that folder back, or set DATABASE_URL if the database is on another server. Releases up to 0.11.0 may have ' +
+          'kept it in /var/tmp/seatlog-postgres-data-*. If it is lost, restore a backup with --restore, or delete the ' +
+          'remaining data with --fresh.',
+      },
+    );
   }
 
   /** Stored with the data, so that tokens and links stay valid after a restart. */

@@ -67,6 +67,8 @@ export interface StackOptions {
   readonly dataDirectory?: string;
   /** Deletes existing data first. */
   readonly fresh?: boolean;
+  /** True if `steps.seed` restores a backup, so that the database may be missing. Default false. */
+  readonly restores?: boolean;
   /** Number of brokers to start. Default 1. */
   readonly brokers?: number;
   /** Number of booking API processes, which share `bookingApiUrl`. Default 1. More need Linux. */

@@ -1,9 +1,10 @@
 // @module-tag long
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { acquireLock, processStartTime, query } from '@seatlog/local-stack';
-import { folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
+import { externalPathOf, folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
 import { readRunningStack, writeStackFile } from './stack-file.ts';
 import { startStack } from './start-stack.ts';
 import { StackFolder } from './stack-folder.ts';
@@ -115,6 +116,63 @@ describe('startStack', () => {
     await expect(startStack(options)).rejects.toThrow('aborted by the test');
     await expect(startStack({ ...options, fresh: true })).rejects.toThrow('aborted by the test');
     expect(kept).toEqual([false, true, false]);
+  });
+
+  describe('without its database', () => {
+    function folderWithLog(records: string): string {
+      const folder = folderOfTest();
+      writeFileSync(join(folder, 'layout.json'), '{"version":1,"brokers":1}');
+      mkdirSync(join(folder, 'broker-1/reservation-events-3'), { recursive: true });
+      writeFileSync(join(folder, 'broker-1/reservation-events-3/00000000000000000000.log'), records);
+      return folder;
+    }
+
+    it('starts nothing if the log has orders, also if a failed copy has left an empty folder', async () => {
+      const folder = folderWithLog('an order');
+      await expect(startStack(withSteps(folder, {}))).rejects.toMatchObject({ code: 'DATABASE_MISSING' });
+      expect(readdirSync(folder)).toEqual(['broker-1', 'layout.json']);
+      mkdirSync(join(folder, 'postgres'));
+      await expect(startStack(withSteps(folder, {}))).rejects.toMatchObject({ code: 'DATABASE_MISSING' });
+    });
+
+    it('starts nothing if it had one for external brokers', async () => {
+      const folder = folderOfTest();
+      await expect(startStack(withSteps(folder, {}))).rejects.toThrow('aborted by the test');
+      rmSync(join(folder, 'postgres'), { recursive: true });
+      await expect(startStack(withSteps(folder, {}))).rejects.toMatchObject({ code: 'DATABASE_MISSING' });
+    });
+
+    it('takes the one that release 0.11.0 keeps in /var/tmp', { tags: 'root' }, async () => {
+      const folder = folderOfTest();
+      const visit = (statement: string): Promise<unknown> => {
+        const migrate: StackSteps['migrate'] = async ({ databaseUrl }) => void (await query(databaseUrl, statement));
+        return startStack({ ...withSteps(folder, { migrate }), temporary: true });
+      };
+      await expect(visit('CREATE TABLE kept ()')).rejects.toThrow('aborted by the test');
+      onTestFinished(() => rmSync(externalPathOf(folder), { recursive: true, force: true }));
+      execFileSync('mv', [join(folder, 'postgres'), externalPathOf(folder)]);
+      await expect(visit('SELECT FROM kept')).rejects.toThrow('aborted by the test');
+    });
+
+    it.each([
+      ['the log is empty', '', {}],
+      ['it is fresh', 'an order', { fresh: true }],
+      ['it restores a backup', 'an order', { restores: true }],
+      ['the database is external', 'an order', { external: { brokers: '127.0.0.1:9', databaseUrl: 'postgres://x' } }],
+    ])('starts if %s', async (_, records, options) => {
+      const started = startStack({ ...withSteps(folderWithLog(records), {}), temporary: true, ...options });
+      await expect(started).rejects.toThrow('aborted by the test');
+    });
+  });
+
+  it('leaves all files to the owner of the folder after a start as root', { tags: 'root' }, async () => {
+    const folder = folderOfTest();
+    chownSync(folder, 54321, 54321);
+    await expect(startStack(withSteps(folder, {}))).rejects.toThrow('aborted by the test');
+    const owners = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map(
+      (name) => statSync(join(folder, name)).uid,
+    );
+    expect(new Set(owners)).toEqual(new Set([54321]));
   });
 
   it.each([false, true])('does not change a folder with other files (fresh: %s)', async (fresh) => {

@@ -14,6 +14,7 @@ import { resolve } from 'node:path';
 import { appOf, shopServices } from '@seatlog/contracts';
 import type { Simulated } from '@seatlog/view-contracts';
 import {
+  adoptExternalCluster,
   combinedNodes,
   freePort,
   layoutDirectory,
@@ -58,6 +59,12 @@ export async function startStack(options: StackOptions): Promise<Stack> {
   try {
     signal?.throwIfAborted();
     await folder.prepare(brokers, fresh);
+    const { external, restores = false } = options;
+    if (external?.databaseUrl === undefined) {
+      const report = (detail: string): void => options.onProgress?.({ step: 'PostgreSQL', state: 'started', detail });
+      await adoptExternalCluster(dataDirectory, report);
+      if (!restores) folder.checkDatabase(external?.brokers !== undefined);
+    }
     const starter = new StackStarter(options, dataDirectory, folder, parts);
     starter.simulate(options.simulated ?? {});
     const endpoints = await starter.run();

@@ -25,7 +25,7 @@ import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 const REDIS_TIMEOUT_MS = 30_000;
 
-export interface TicketingOptions extends Omit<StackOptions, 'steps'> {
+export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
   /** Events of files to create or change. */
@@ -44,6 +44,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
   let isNewDatabase = false;
   const started = await startStack({
     ...stack,
+    restores: restore !== undefined,
     appEnvironment: {
       // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
       WAITING_ROOM: 'off',

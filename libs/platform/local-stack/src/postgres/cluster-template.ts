@@ -3,18 +3,12 @@ import { hash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cacheDirectory } from '../repository.ts';
-import type { UnprivilegedUser } from './unprivileged-user.ts';
+import { syncFolder } from './sync-folder.ts';
 
 /** Returns the folder of the template for this program and these arguments. It may not exist yet. */
 export function templateOf(initdb: string, args: readonly string[]): string {
   const { size, mtimeMs } = fs.statSync(initdb);
   return join(cacheDirectory('postgres-templates'), hash('sha1', JSON.stringify([initdb, size, mtimeMs, args])));
-}
-
-export function copyTemplate(template: string, cluster: string, user: UnprivilegedUser | undefined): void {
-  fs.cpSync(template, cluster, { recursive: true });
-  fs.chmodSync(cluster, 0o700);
-  if (user !== undefined) for (const path of pathsIn(cluster)) fs.chownSync(path, user.uid, user.gid);
 }
 
 /** The template gets its name only when it is complete on the disk. Never throws, because initdb can run again. */
@@ -23,18 +17,10 @@ export function saveTemplate(cluster: string, template: string): void {
   try {
     fs.mkdirSync(dirname(template), { recursive: true });
     fs.cpSync(cluster, unfinished, { recursive: true });
-    for (const path of pathsIn(unfinished)) {
-      const file = fs.openSync(path, 'r');
-      fs.fsyncSync(file);
-      fs.closeSync(file);
-    }
+    syncFolder(unfinished);
     fs.renameSync(unfinished, template);
   } catch {
     // The cache is full or read-only, or another process was faster.
     if (fs.existsSync(unfinished)) fs.rmSync(unfinished, { recursive: true });
   }
-}
-
-function pathsIn(folder: string): string[] {
-  return [folder, ...fs.readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name))];
 }

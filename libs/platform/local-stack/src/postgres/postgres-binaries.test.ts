@@ -51,6 +51,20 @@ describe('PostgreSQL binaries', () => {
     expect(lstatSync(postgresBinaries(OTHER_USER, { packaged, copies }).initdb).ino).toBe(made);
   });
 
+  it('are copied for all users if a strict umask has made them private, and such a copy is repaired', () => {
+    const copies = join(folder, 'strict');
+    mkdirSync(copies);
+    execFileSync('chmod', ['-R', 'go=', packaged]);
+    execFileSync('chmod', ['go+x', packaged, join(packaged, 'native')]);
+    const privateFiles = (): string =>
+      execFileSync('find', [copies, '-mindepth', '1', '!', '-perm', '-005'], { encoding: 'utf8' });
+    expect(postgresBinaries(OTHER_USER, { packaged, copies }).initdb.startsWith(copies)).toBe(true);
+    expect(privateFiles()).toBe('');
+    execFileSync('chmod', ['-R', 'go=', copies]);
+    postgresBinaries(OTHER_USER, { packaged, copies });
+    expect(privateFiles()).toBe('');
+  });
+
   it('get the missing links in place if nothing else is wrong', () => {
     const { initdb, postgres } = postgresBinaries(undefined, { packaged, copies: '/nowhere' });
     expect(initdb.startsWith(packaged)).toBe(true);

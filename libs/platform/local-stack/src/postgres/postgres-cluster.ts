@@ -1,13 +1,24 @@
 import { execFile } from 'node:child_process';
-import { chownSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { endProcess } from '../end-process.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { commandLineOf, identityOf } from '../process-identity.ts';
-import { copyTemplate, saveTemplate, templateOf } from './cluster-template.ts';
+import { saveTemplate, templateOf } from './cluster-template.ts';
 import type { PostgresBinaries } from './postgres-binaries.ts';
-import type { UnprivilegedUser } from './unprivileged-user.ts';
+import { syncFile, syncFolder } from './sync-folder.ts';
+import { changeOwner, NOBODY, pathForUser, type UnprivilegedUser } from './unprivileged-user.ts';
 
 const run = promisify(execFile);
 
@@ -23,7 +34,6 @@ const INITDB_ARGUMENTS = [
 
 export interface PostgresClusterOptions {
   readonly binaries: PostgresBinaries;
-  /** Data directory. It must exist and belong to the user that runs the server. */
   readonly cluster: string;
   readonly user: UnprivilegedUser | undefined;
   readonly superuser: string;
@@ -33,31 +43,69 @@ export interface PostgresClusterOptions {
   readonly temporary: boolean;
 }
 
-/**
- * Creates the cluster unless it exists. The files are moved into place when initdb has finished, so an interrupted run
- * leaves no partial cluster.
- */
-export async function initializeCluster(options: PostgresClusterOptions): Promise<void> {
-  const { binaries, cluster, user, superuser, durable, temporary } = options;
-  if (existsSync(join(cluster, 'PG_VERSION'))) return;
-  const unfinished = join(cluster, 'unfinished');
-  rmSync(cluster, { recursive: true, force: true });
-  mkdirSync(cluster, { mode: 0o700 });
-  if (user !== undefined) chownSync(cluster, user.uid, user.gid);
+export const clusterOf = (dataDirectory: string): string => join(dataDirectory, 'postgres');
+
+export const hasCluster = (dataDirectory: string): boolean => hasFiles(clusterOf(dataDirectory));
+
+export const hasRunPostgres = (dataDirectory: string): boolean => existsSync(join(dataDirectory, 'logs/postgres.log'));
+
+/** A damaged cluster counts too, so that it is never replaced. Earlier releases ran initdb in its folder `unfinished`. */
+function hasFiles(cluster: string): boolean {
+  return existsSync(cluster) && readdirSync(cluster).some((name) => name !== 'unfinished');
+}
+
+/** Creates the cluster unless it exists, and gives it the owner and the mode that the server requires. */
+export async function prepareCluster(options: PostgresClusterOptions): Promise<void> {
+  const { cluster, user } = options;
+  if (!hasFiles(cluster)) await createCluster(options);
+  if (user !== undefined && statSync(cluster).uid !== user.uid) changeOwner(cluster, user);
+  chmodSync(cluster, 0o700);
+}
+
+async function createCluster(options: PostgresClusterOptions): Promise<void> {
+  const { binaries, cluster, superuser, durable, temporary } = options;
+  const unfinished = createUnfinished(cluster);
   const args = [`--username=${superuser}`, ...INITDB_ARGUMENTS];
   const template = temporary ? templateOf(binaries.initdb, args) : null;
-  if (template !== null && existsSync(template)) copyTemplate(template, unfinished, user);
+  if (template !== null && existsSync(template)) cpSync(template, unfinished, { recursive: true });
   else {
-    await initdb(options, [`--pgdata=${unfinished}`, ...args, ...(durable && !temporary ? [] : ['--no-sync'])]);
+    await initdb(options, unfinished, [...args, ...(durable && !temporary ? [] : ['--no-sync'])]);
     if (template !== null) saveTemplate(unfinished, template);
   }
   moveIntoPlace(unfinished, cluster);
 }
 
-async function initdb({ binaries, cluster, user }: PostgresClusterOptions, args: readonly string[]): Promise<void> {
+/** Returns when the copy is on the disk. `cluster` must have no files. */
+export function copyCluster(source: string, cluster: string): void {
+  const unfinished = createUnfinished(cluster);
+  cpSync(source, unfinished, { recursive: true, verbatimSymlinks: true });
+  syncFolder(unfinished);
+  moveIntoPlace(unfinished, cluster);
+  syncFile(dirname(cluster));
+}
+
+/** A cluster gets its name only when it is complete, so that an interrupted start leaves no partial one. */
+function createUnfinished(cluster: string): string {
+  const unfinished = `${cluster}.unfinished`;
+  rmSync(unfinished, { recursive: true, force: true });
+  mkdirSync(unfinished, { mode: 0o700 });
+  return unfinished;
+}
+
+function moveIntoPlace(unfinished: string, cluster: string): void {
+  rmSync(cluster, { recursive: true, force: true });
+  renameSync(unfinished, cluster);
+}
+
+async function initdb(options: PostgresClusterOptions, folder: string, args: readonly string[]): Promise<void> {
+  const { binaries, cluster } = options;
+  // initdb needs a user with a name, and the owner of a folder that is mounted into a container may have none.
+  const user = options.user !== undefined && process.platform === 'linux' ? NOBODY : options.user;
+  if (user !== undefined) changeOwner(folder, user);
+  const path = pathForUser(user, folder);
   try {
-    await run(binaries.initdb, args, {
-      cwd: cluster,
+    await run(binaries.initdb, [`--pgdata=${path}`, ...args], {
+      cwd: folder,
       env: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' },
       ...user,
     });
@@ -67,14 +115,6 @@ async function initdb({ binaries, cluster, user }: PostgresClusterOptions, args:
       cause,
     });
   }
-}
-
-function moveIntoPlace(unfinished: string, cluster: string): void {
-  const completed = `${cluster}.made`;
-  rmSync(completed, { recursive: true, force: true });
-  renameSync(unfinished, completed);
-  rmSync(cluster, { recursive: true, force: true });
-  renameSync(completed, cluster);
 }
 
 /**

@@ -1,16 +1,32 @@
 // @module-tag long
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { commandLineOf, processStartTime } from '../process-identity.ts';
 import { startSleeper } from '../testing/sleeper.ts';
 import { folderOfTest } from '../testing.ts';
-import { wipeDataDirectory } from '../wipe-data-directory.ts';
-import { removeAbandonedClusters } from './external-clusters.ts';
+import {
+  adoptExternalCluster,
+  externalPathOf,
+  findExternalCluster,
+  removeExternalCluster,
+} from './external-clusters.ts';
+import { copyCluster } from './postgres-cluster.ts';
 import { query, startPostgres } from './start-postgres.ts';
-import { createOwnedFolder, userForPostgres } from './unprivileged-user.ts';
+import { changeOwner, NOBODY } from './unprivileged-user.ts';
 
 /** Returns the child process of a server with this title. */
 function childOf(server: number, title: string): number {
@@ -39,6 +55,20 @@ function end(pid: number): void {
   } catch {
     // Already ended.
   }
+}
+
+/** Starts a server, adds a row, and returns the number of rows. */
+async function visit(dataDirectory: string): Promise<number | null> {
+  await using server = await startPostgres({ dataDirectory, durable: false, temporary: true });
+  await query(server.url, 'CREATE TABLE IF NOT EXISTS visits ()');
+  await query(server.url, 'INSERT INTO visits DEFAULT VALUES');
+  return (await query(server.url, 'SELECT FROM visits')).rowCount;
+}
+
+function privateFolder(): string {
+  const folder = folderOfTest();
+  chmodSync(folder, 0o700);
+  return folder;
 }
 
 describe('startPostgres', () => {
@@ -129,37 +159,108 @@ describe('startPostgres', () => {
     await expect(startPostgres({ dataDirectory, port })).rejects.toMatchObject({ code: 'PORT_IN_USE' });
   });
 
-  it('stores the data elsewhere if its user has no access to the folder', { tags: 'root' }, async () => {
-    const folder = folderOfTest();
-    const dataDirectory = join(folder, 'closed', 'data');
-    mkdirSync(dataDirectory, { recursive: true });
-    chmodSync(join(folder, 'closed'), 0o700);
-    const cluster = createOwnedFolder(userForPostgres(), join(dataDirectory, 'postgres'));
-    expect(cluster).toMatch(/^\/var\/tmp\/seatlog-postgres-data-/);
-    const server = await startPostgres({ dataDirectory, durable: false });
-    expect((await query(server.url, 'SELECT 1 AS one')).rows).toEqual([{ one: 1 }]);
-    await server.stop();
-    expect(readFileSync(join(cluster, 'PG_VERSION'), 'utf8')).toBe('18\n');
-    wipeDataDirectory(dataDirectory);
-    expect(() => readFileSync(join(cluster, 'PG_VERSION'))).toThrow('ENOENT');
-    expect(existsSync(`${cluster}.for`)).toBe(false);
+  it('ends an orphan that only its postmaster.pid names', async () => {
+    const dataDirectory = folderOfTest();
+    await using orphan = await startPostgres({ dataDirectory, durable: false, temporary: true });
+    rmSync(join(dataDirectory, 'processes'), { recursive: true });
+    expect(await visit(dataDirectory)).toBe(1);
+    expect(orphan.process.isRunning).toBe(false);
   });
 
-  it('removes data stored elsewhere if its folder has been deleted, when another server starts', {
-    tags: 'root',
-  }, async () => {
-    const folder = folderOfTest();
-    const closed = join(folder, 'closed');
-    mkdirSync(closed);
-    chmodSync(closed, 0o700);
-    const dataDirectory = join(closed, 'data');
-    const server = await startPostgres({ dataDirectory, durable: false });
-    const cluster = createOwnedFolder(userForPostgres(), join(dataDirectory, 'postgres'));
-    // The owner and the folder are gone, but the server is still running.
-    rmSync(dataDirectory, { recursive: true });
-    await removeAbandonedClusters();
-    expect(existsSync(cluster)).toBe(false);
-    expect(existsSync(`${cluster}.for`)).toBe(false);
-    await server.process.exited;
+  it('keeps the database below a private folder, and has it after a rename and a copy', async () => {
+    const folder = privateFolder();
+    await (await startPostgres({ dataDirectory: join(folder, 'first'), durable: false })).stop();
+    expect(await visit(join(folder, 'first'))).toBe(1);
+    renameSync(join(folder, 'first'), join(folder, 'renamed'));
+    expect(await visit(join(folder, 'renamed'))).toBe(2);
+    cpSync(join(folder, 'renamed'), join(folder, 'copy'), { recursive: true });
+    chmodSync(join(folder, 'copy/postgres'), 0o777);
+    expect(await visit(join(folder, 'copy'))).toBe(3);
+    expect(await visit(join(folder, 'renamed'))).toBe(3);
+  });
+
+  it('runs as the owner of the data directory, even if that user has no name', { tags: 'root' }, async () => {
+    const dataDirectory = privateFolder();
+    chownSync(dataDirectory, 54321, 54321);
+    await (await startPostgres({ dataDirectory, durable: false })).stop();
+    const cluster = join(dataDirectory, 'postgres');
+    const owners = readdirSync(cluster, { recursive: true, encoding: 'utf8' }).map(
+      (name) => statSync(join(cluster, name)).uid,
+    );
+    expect(new Set(owners)).toEqual(new Set([54321]));
+  });
+
+  it('does not replace a damaged database', async () => {
+    const dataDirectory = folderOfTest();
+    await visit(dataDirectory);
+    rmSync(join(dataDirectory, 'postgres/PG_VERSION'));
+    await expect(visit(dataDirectory)).rejects.toThrow('PG_VERSION');
+    writeFileSync(join(dataDirectory, 'postgres/PG_VERSION'), '18\n');
+    expect(await visit(dataDirectory)).toBe(2);
+  });
+});
+
+describe('a database that release 0.11.0 keeps in /var/tmp', { tags: 'root' }, () => {
+  /** The database has one row. */
+  async function folderOfRelease(): Promise<{ dataDirectory: string; external: string }> {
+    const dataDirectory = join(privateFolder(), 'data');
+    await visit(dataDirectory);
+    const external = externalPathOf(dataDirectory);
+    onTestFinished(() => rmSync(external, { recursive: true, force: true }));
+    copyCluster(join(dataDirectory, 'postgres'), external);
+    changeOwner(external, NOBODY);
+    rmSync(join(dataDirectory, 'postgres'), { recursive: true });
+    writeFileSync(join(dataDirectory, 'broker-1.properties'), `node.id=1\nlog.dirs=${dataDirectory}/broker-1\n`);
+    return { dataDirectory, external };
+  }
+
+  async function adoptAndVisit(dataDirectory: string): Promise<number | null> {
+    await adoptExternalCluster(dataDirectory, () => undefined);
+    return visit(dataDirectory);
+  }
+
+  it('has the name that the release gave it', () => {
+    expect(externalPathOf('/root/seatlog/.data/3-nodes')).toBe('/var/tmp/seatlog-postgres-data-69364ede49458ddf');
+  });
+
+  it('is moved into its data directory', async () => {
+    const { dataDirectory, external } = await folderOfRelease();
+    rmSync(join(dataDirectory, 'broker-1.properties'));
+    expect(await adoptAndVisit(dataDirectory)).toBe(2);
+    expect(existsSync(external)).toBe(false);
+    expect(await visit(dataDirectory)).toBe(3);
+  });
+
+  it('is found after a rename, even if a new data directory has used and wiped the former path', async () => {
+    const { dataDirectory } = await folderOfRelease();
+    renameSync(dataDirectory, `${dataDirectory}-renamed`);
+    expect(await adoptAndVisit(dataDirectory)).toBe(1);
+    await removeExternalCluster(dataDirectory);
+    expect(await adoptAndVisit(`${dataDirectory}-renamed`)).toBe(2);
+  });
+
+  it('belongs to the original, and not to a copy of its data directory', async () => {
+    const { dataDirectory, external } = await folderOfRelease();
+    cpSync(dataDirectory, `${dataDirectory}-copy`, { recursive: true });
+    expect(findExternalCluster(`${dataDirectory}-copy`)).toBeUndefined();
+    await removeExternalCluster(`${dataDirectory}-copy`);
+    expect(existsSync(external)).toBe(true);
+    await removeExternalCluster(dataDirectory);
+    expect(existsSync(external)).toBe(false);
+  });
+
+  it('is reported and kept if the data directory has a database too', async () => {
+    const { dataDirectory, external } = await folderOfRelease();
+    copyCluster(external, join(dataDirectory, 'postgres'));
+    const details: string[] = [];
+    await adoptExternalCluster(dataDirectory, (detail) => details.push(detail));
+    expect(details).toEqual([expect.stringContaining(`a second database in ${external}`)]);
+    expect(existsSync(join(external, 'PG_VERSION'))).toBe(true);
+  });
+
+  it('is ignored if another user has created it', async () => {
+    const { dataDirectory, external } = await folderOfRelease();
+    chownSync(external, 54321, 54321);
+    expect(findExternalCluster(dataDirectory)).toBeUndefined();
   });
 });

@@ -6,16 +6,15 @@
  * Nothing else may start on the same directory at the same time. A stack ensures this with a lock.
  */
 import { mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import pg from 'pg';
 import { portOrFree } from '../free-port.ts';
 import { type ChildServer, childServer, StackProcess } from '../managed-process.ts';
 import { endOrphans } from '../process-file.ts';
 import { until } from '../until.ts';
-import { endOrphanedServer, initializeCluster } from './postgres-cluster.ts';
-import { recordIntendedPath, removeAbandonedClusters } from './external-clusters.ts';
+import { clusterOf, endOrphanedServer, prepareCluster } from './postgres-cluster.ts';
 import { postgresBinaries } from './postgres-binaries.ts';
-import { createOwnedFolder, userForPostgres } from './unprivileged-user.ts';
+import { NOBODY, pathForUser, userForPostgres } from './unprivileged-user.ts';
 
 /** Includes recovery after a crash. */
 const POSTGRES_START_DEADLINE_MS = 60_000;
@@ -49,15 +48,13 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   const { database = 'seatlog', durable = true, temporary = false } = options;
   const dataDirectory = resolve(options.dataDirectory);
   mkdirSync(dataDirectory, { recursive: true });
-  const user = userForPostgres();
-  const binaries = postgresBinaries(user);
-  await removeAbandonedClusters();
-  const intendedPath = join(dataDirectory, 'postgres');
-  const cluster = createOwnedFolder(user, intendedPath);
-  recordIntendedPath(cluster, intendedPath);
+  const user = userForPostgres(dataDirectory);
+  // Every user can run the programs that `nobody` can run.
+  const binaries = postgresBinaries(user && NOBODY);
+  const cluster = clusterOf(dataDirectory);
   await endOrphans(dataDirectory, 'postgres');
   await endOrphanedServer(cluster);
-  await initializeCluster({ binaries, cluster, user, superuser: POSTGRES_USER, durable, temporary });
+  await prepareCluster({ binaries, cluster, user, superuser: POSTGRES_USER, durable, temporary });
   const port = await portOrFree(options.port, 'PostgreSQL');
   const adminUrl = `postgres://${POSTGRES_USER}@127.0.0.1:${port}/postgres`;
   const child = new StackProcess({
@@ -65,8 +62,10 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     command: binaries.postgres,
     args: [
       '-D',
-      cluster,
+      pathForUser(user, cluster),
       ...settings({
+        // The server ignores this. `endOrphanedServer` finds the path in its command line.
+        'seatlog.cluster': cluster,
         port,
         // Clients connect over TCP. A socket would need a short path that all users can access.
         unix_socket_directories: '',

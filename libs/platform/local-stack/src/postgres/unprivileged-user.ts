@@ -1,23 +1,26 @@
-/** PostgreSQL refuses to run as root. If this process runs as root (containers, CI), the server runs as `nobody`. */
-import { chmodSync, chownSync, mkdirSync, statSync } from 'node:fs';
-import { createHash } from 'node:crypto';
+/** PostgreSQL refuses to run as root. If this process runs as root (containers, CI, sudo), the server runs as another user. */
+import { chownSync, lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { LocalStackError } from '../local-stack-error.ts';
 
 export interface UnprivilegedUser {
   readonly uid: number;
   readonly gid: number;
 }
 
-const NOBODY: UnprivilegedUser = { uid: 65534, gid: 65534 };
+export const NOBODY: UnprivilegedUser = { uid: 65534, gid: 65534 };
 const EXECUTABLE_BY_OTHERS = 0o001;
-/** Survives a reboot on common systems, and all users have access to it. */
-export const SHARED_DIRECTORY = '/var/tmp';
-/** Name prefix of the clusters in `SHARED_DIRECTORY`. */
-export const EXTERNAL_CLUSTER_PREFIX = 'seatlog-postgres-data-';
 
-/** Returns the user that must run the server; undefined for the current user. */
-export function userForPostgres(): UnprivilegedUser | undefined {
-  return process.getuid?.() === 0 ? NOBODY : undefined;
+export const isRoot = (): boolean => process.getuid?.() === 0;
+
+/**
+ * Returns the user that must run the server; undefined for the current user. The owner of the data directory is
+ * preferred, so that the database still opens for them after a start with sudo.
+ */
+export function userForPostgres(dataDirectory: string): UnprivilegedUser | undefined {
+  if (!isRoot()) return undefined;
+  const { uid } = statSync(dataDirectory);
+  return uid === 0 ? NOBODY : { ...NOBODY, uid };
 }
 
 /** Returns whether the user has access to `path` and all of its parent directories. */
@@ -34,19 +37,35 @@ export function canReach(user: UnprivilegedUser, path: string): boolean {
 }
 
 /**
- * Creates a directory that the server can own: `intendedPath` or, if the user has no access to it (a checkout in a private
- * home directory), one in /var/tmp whose name is derived from it.
+ * Returns the path of `folder` for a program that runs as `user` and has it as its working directory. The program enters
+ * it before it gives up root, and Linux's link to it needs no access to its parents, such as a private home directory.
  */
-export function createOwnedFolder(user: UnprivilegedUser | undefined, intendedPath: string): string {
-  const folder = reachablePath(user, intendedPath);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  if (user !== undefined) chownSync(folder, user.uid, user.gid);
-  chmodSync(folder, 0o700);
-  return folder;
+export function pathForUser(user: UnprivilegedUser | undefined, folder: string): string {
+  if (user === undefined) return folder;
+  if (process.platform === 'linux') return '/proc/self/cwd';
+  if (canReach(user, folder)) return folder;
+  throw new LocalStackError(
+    'FOLDER_NOT_WRITABLE',
+    `PostgreSQL cannot run as root, and ${folder} is in a private folder`,
+    {
+      hint: 'Make yourself the owner of the data folder with `sudo chown -R`, and start without sudo.',
+    },
+  );
 }
 
-export function reachablePath(user: UnprivilegedUser | undefined, intendedPath: string): string {
-  if (user === undefined || canReach(user, dirname(intendedPath))) return intendedPath;
-  const name = createHash('sha256').update(resolve(intendedPath)).digest('hex').slice(0, 16);
-  return join(SHARED_DIRECTORY, `${EXTERNAL_CLUSTER_PREFIX}${name}`);
+/** Follows no links in the folder. The folder itself changes last, so its owner shows that the change is complete. */
+export function changeOwner(folder: string, { uid, gid }: UnprivilegedUser): void {
+  for (const name of readdirSync(folder)) {
+    const path = join(folder, name);
+    const status = lstatSync(path);
+    if (status.isDirectory()) changeOwner(path, { uid, gid });
+    else if (status.uid !== uid) lchownSync(path, uid, gid);
+  }
+  if (statSync(folder).uid !== uid) chownSync(folder, uid, gid);
+}
+
+/** Gives the files that root has created in another user's folder to that user, whose next start must write to them. */
+export function returnToOwner(folder: string): void {
+  const owner = statSync(folder, { throwIfNoEntry: false });
+  if (isRoot() && owner !== undefined && owner.uid !== 0) changeOwner(folder, owner);
 }
