@@ -32,10 +32,13 @@ const shortQueue: Phase[] = [
   [16, 'seats', 75, 280],
 ];
 const lastSeat: Phase = [25, 'seats', 40, 1];
+const briefWorkers: Phase = [13, 'workers', 400, 150];
+const shoppers: Phase = [15, 'seats', 70, 250];
 const abandoned = { figures: { queuedBuyers: FANS, leftBuyers: 30 } };
 
 it.each<[string, Phase[], RegExp]>([
   ['a few seconds of the workers', shortQueue, /^fans: .*went to shopping(?!.*--pace)/],
+  ['several short waits', [[8, 'first-orders', 400, 100], briefWorkers, shoppers], /^fans: .*no single part/],
   ['a late last seat', [...shortQueue, lastSeat, lastSeat], /^fans: .*went to shopping(?!.*--pace)/],
   ['a hall full of shoppers', [[2, 'growth', 500, 100], heldBy('seats')], /^fans: .*seats that other fans had/],
   ['slow workers', [heldBy('workers'), lastSeat], /^workers: .*waited 40 s for them, and shopped for 10 s/],
@@ -76,7 +79,7 @@ it.each<[string, MeasuredFans['stepsMs'], Partial<Bottleneck>]>([
 
 it('does not name a fast API to fans who take no time to shop', () => {
   const fans = sale([[1, null, 0, 60]], { stepsMs: { order: 60_000 }, figures: {} });
-  expect(answer(CALM, {}, fans)).toMatch(/^fans: .*served them as they came/);
+  expect(answer(CALM, {}, fans)).toMatch(/^fans: .*no single part/);
 });
 
 it.each([

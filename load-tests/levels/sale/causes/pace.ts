@@ -17,6 +17,7 @@ const MIN_WAIT_MS = 2000;
 /** A sale that comes this close to the provider's limit would gain little from anything else. */
 const NEAR_LIMIT_SHARE = 0.8;
 const FIND = 'The shop may take more, and `--pace find` says how much.';
+const NO_LONG_WAIT = 'The fans set the pace, because no single part of the shop kept them waiting for long.';
 
 /** The uses of time by who causes them. */
 const USES_OF = {
@@ -66,12 +67,11 @@ export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans)
 
 const msOf = ({ meanMs }: FanTime, part: Part): number => sum(USES_OF[part].map((use) => meanMs[use]));
 
-/** The fans themselves, if they caused most of their time. Otherwise the part for which they waited longest. */
+/** The part for which fans waited longest, unless they caused more of their time themselves. */
 function longestPart(time: FanTime): Part {
   const others = ['queue', 'workers', 'api', 'provider'] as const;
   const longest = others.reduce((a, b) => (msOf(time, b) > msOf(time, a) ? b : a));
-  const waitedMs = sum(others.map((part) => msOf(time, part)));
-  return waitedMs > msOf(time, 'fans') && msOf(time, longest) >= MIN_WAIT_MS ? longest : 'fans';
+  return msOf(time, longest) > Math.max(msOf(time, 'fans'), MIN_WAIT_MS) ? longest : 'fans';
 }
 
 /** Empty unless abandoned baskets took most of the sale. */
@@ -92,7 +92,7 @@ function saleSentences(setBy: 'fans' | 'queue', time: FanTime): string[] {
   const baskets = basketSentences(time);
   if (baskets.length > 0) return baskets;
   if (setBy === 'fans') {
-    if (waitedMs > msOf(time, 'fans')) return ['The fans set the pace, because the shop served them as they came.'];
+    if (waitedMs > msOf(time, 'fans')) return [NO_LONG_WAIT, average];
     const use = meanMs.baskets > meanMs.shopping + meanMs.seats ? 'abandoned baskets' : 'shopping';
     return [`The fans set the pace, because most of their time went to ${use}.`, average];
   }
