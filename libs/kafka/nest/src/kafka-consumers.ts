@@ -28,6 +28,7 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   readonly #problems = new Set<string>();
   #lazyModuleTimer: NodeJS.Timeout | undefined;
   #checkStores: (() => Promise<void>) | undefined;
+  #mayStart: (() => boolean) | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(
@@ -66,6 +67,8 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
    * broker.
    */
   checkHealth(): void {
+    if (this.#mayStart !== undefined && this.#options.runHandlers !== false)
+      throw new Error('the consumers may not start yet');
     if (this.#problems.size > 0) throw new Error([...this.#problems].join('; '));
     for (const subscription of this.#subscriptions) subscription.checkHealth();
   }
@@ -80,6 +83,14 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
     for (const subscription of this.#subscriptions) subscription.enableHandOver(checkStores);
   }
 
+  /**
+   * Keeps the consumers out of their groups until `isAllowed` returns true, which is checked once per second. The other
+   * members keep their partitions meanwhile. Call this before the application has started.
+   */
+  startWhen(isAllowed: () => boolean): void {
+    this.#mayStart = isAllowed;
+  }
+
   /** Returns the lag of all assigned partitions. Does not contact a broker. */
   lag(): readonly PartitionLag[] {
     return this.#subscriptions.flatMap((subscription) => subscription.lag());
@@ -91,6 +102,8 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
   }
 
   #startNew(application: ApplicationPhaseModule, onFatalError: (error: unknown) => void): void {
+    if (this.#mayStart?.() === false) return;
+    this.#mayStart = undefined;
     const { handlers, problems } = this.#finder.findNew();
     for (const problem of problems) {
       if (this.#problems.has(problem)) continue;

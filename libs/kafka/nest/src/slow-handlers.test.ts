@@ -67,6 +67,29 @@ async function until(condition: () => unknown) {
   await expect.poll(() => cluster.advance(1000).then(condition), { interval: 1, timeout: 60_000 }).toBeTruthy();
 }
 
+it('T35: `startWhen` keeps a consumer out of its group, and unhealthy, until it may start', async () => {
+  const seen: number[] = [];
+  let isAllowed = false;
+  class Worker {
+    constructor(@Inject(KafkaConsumers) consumers: KafkaConsumers) {
+      consumers.startWhen(() => isAllowed);
+    }
+
+    @KafkaHandler({ topic })
+    handle({ offset }: ConsumedRecord) {
+      seen.push(offset);
+    }
+  }
+  await write(1);
+  const consumers = (await startApp(Worker)).get(KafkaConsumers);
+  await cluster.advance(60_000);
+  expect([seen, await cluster.waitFor(client.admin().listGroups())]).toEqual([[], []]);
+  expect(() => consumers.checkHealth()).toThrow('may not start yet');
+  isAllowed = true;
+  await until(() => seen.length === 1);
+  consumers.checkHealth();
+});
+
 describe('@KafkaBatch', () => {
   it('sizes its calls by time, serves the partitions in turn, and stops after one call', async () => {
     const calls: ConsumedRecord[][] = [];
