@@ -52,6 +52,7 @@ it('T17, T20: counts the orders of the database once after the brokers have lost
   const logger = createLogger({ service: 'test', level: 'silent' });
   const configuration = { CONSUMER_GROUP: 'statistics', DATABASE_URL: stored.url };
   const service = new RecountService(client, statistics, configuration, health, logger);
+  await service.onModuleInit();
   service.onApplicationBootstrap();
   try {
     await expect.poll(() => hanging).toHaveBeenCalled();

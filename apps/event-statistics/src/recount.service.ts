@@ -1,12 +1,17 @@
-import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  type OnApplicationBootstrap,
+  type OnModuleDestroy,
+  type OnModuleInit,
+} from '@nestjs/common';
 import {
   type BookingDatabase,
-  openDatabase,
   readReservationHistory,
   type ReservationHistory,
   StuckWorkRepository,
 } from '@seatlog/booking-database';
-import { StallReports } from '@seatlog/booking-database/nest';
+import { openGatedDatabase, StallReports } from '@seatlog/booking-database/nest';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { PositionRepository } from '@seatlog/recovery';
@@ -26,7 +31,7 @@ const TRANSACTION_TIMEOUT_MS = 10_000;
  * stalls of the service to the console.
  */
 @Injectable()
-export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
+export class RecountService implements OnModuleInit, OnApplicationBootstrap, OnModuleDestroy {
   readonly #loop = new BackgroundLoop();
   #database: BookingDatabase | null = null;
   #countedUntil = 0;
@@ -39,11 +44,18 @@ export class RecountService implements OnApplicationBootstrap, OnModuleDestroy {
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
-  onApplicationBootstrap(): void {
+  async onModuleInit(): Promise<void> {
     const { DATABASE_URL: url } = this.configuration;
     if (url === undefined) return;
-    const database = openDatabase({ url, applicationName: 'event-statistics', poolSize: 2 });
+    const service = { health: this.health, logger: this.logger, stopping: this.#loop.signal };
+    const { database, checked } = openGatedDatabase({ url, applicationName: 'event-statistics', poolSize: 2 }, service);
     this.#database = database;
+    await checked;
+  }
+
+  onApplicationBootstrap(): void {
+    const database = this.#database;
+    if (database === null) return;
     new StallReports(new StuckWorkRepository(database), 'event-statistics', this.health, this.logger).startIn(
       this.#loop,
     );

@@ -27,6 +27,7 @@ export interface HealthReport {
 interface Consumers {
   checkHealth(): void;
   enableHandOver(checkStores: () => Promise<void>): void;
+  startWhen(isAllowed: () => boolean): void;
   progress(): readonly {
     readonly groupId: string | null;
     readonly waitingMs: number;
@@ -41,6 +42,7 @@ const STORE_DEADLINE_MS = 5000;
 export class HealthRegistry {
   readonly #checks = new Map<string, { readonly check: HealthCheck; readonly deadlineMs: number }>();
   readonly #stores = new Map<string, HealthCheck>();
+  readonly #preconditions: (() => string | null)[] = [];
   #consumers: Consumers | null = null;
   #isDraining = false;
 
@@ -51,6 +53,15 @@ export class HealthRegistry {
   register(name: string, check: HealthCheck, options: { readonly deadlineMs?: number } = {}): void {
     if (this.#checks.has(name)) throw new Error(`a health check named ${name} already exists`);
     this.#checks.set(name, { check, deadlineMs: options.deadlineMs ?? DEFAULT_DEADLINE_MS });
+  }
+
+  /** Adds a readiness check that also keeps the consumers from starting. `findProblem` returns null once it is met. */
+  registerPrecondition(name: string, findProblem: () => string | null): void {
+    this.#preconditions.push(findProblem);
+    this.register(name, () => {
+      const problem = findProblem();
+      if (problem !== null) throw new Error(problem);
+    });
   }
 
   /** Adds a store that consumers may wait for. Unlike a readiness check, `check` must pass while the store is only busy. */
@@ -65,6 +76,7 @@ export class HealthRegistry {
   registerConsumers(consumers: Consumers): void {
     this.register('consumer', () => consumers.checkHealth());
     consumers.enableHandOver(() => this.#checkStores());
+    consumers.startWhen(() => this.#preconditions.every((findProblem) => findProblem() === null));
     this.#consumers = consumers;
   }
 

@@ -2,7 +2,7 @@ import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestj
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
 import { checkDatabaseAtStart } from './check-database.ts';
-import { type BookingDatabase, openDatabase } from './database.ts';
+import { type BookingDatabase, type DatabaseOptions, openDatabase } from './database.ts';
 import {
   CatalogueRepository,
   DeadLetterRepository,
@@ -13,6 +13,7 @@ import {
   SecretRepository,
   StuckWorkRepository,
 } from './repositories.ts';
+import { openGatedDatabase } from './schema-gate.ts';
 import { StallReports } from './stuck-work-reports.ts';
 import { ContactRepository } from './tickets/contact-repository.ts';
 import { MailRepository } from './tickets/mail-repository.ts';
@@ -89,12 +90,15 @@ Module({
         await checkDatabaseAtStart(configuration.DATABASE_URL, stopping.signal, (error) =>
           logger.warn({ error }, 'database is unavailable'),
         );
-        return openDatabase({
+        const options: DatabaseOptions = {
           url: configuration.DATABASE_URL,
           applicationName,
           poolSize: configuration.DATABASE_POOL_SIZE,
           onIdleError: (error) => logger.warn({ error }, 'idle database connection failed'),
-        });
+        };
+        const { database, checked } = openGatedDatabase(options, { health, logger, stopping: stopping.signal });
+        await checked;
+        return database;
       },
     },
     ...REPOSITORIES.map((Repository) => ({

@@ -16,6 +16,8 @@ export interface DatabaseOptions {
   readonly statementTimeoutMs?: number;
   /** Called when an idle connection fails. */
   readonly onIdleError?: (error: Error) => void;
+  /** Called for each new connection, which is closed if it rejects. */
+  readonly checkConnection?: (client: pg.Client) => Promise<void>;
 }
 
 const DEFAULT_POOL_SIZE = 4;
@@ -45,6 +47,7 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
     client.on('error', () => {});
     await failover.add(client);
     await setTimeouts(client, statementTimeoutMs);
+    await options.checkConnection?.(client);
   };
   const pool = new pg.Pool({
     connectionString: options.url,
