@@ -1,7 +1,7 @@
 // @module-tag long
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import path from 'node:path';
 import { demoEvent, openDatabase, readSeats, ticketingTopics } from '@seatlog/booking-database';
@@ -84,6 +84,19 @@ describe('the set-up', () => {
     });
     expect(await runSetUp(validEnvironment())).toMatchObject({ code: 0 });
     expect(await readState()).toEqual(first);
+  });
+
+  it('migrates the database before it refuses an event file', async () => {
+    const empty = await testServices();
+    onTestFinished(() => empty.stop());
+    writeFileSync(path.join(folder, 'typo.yaml'), 'id: [');
+    const { code, log } = await runSetUp({
+      ...validEnvironment(),
+      DATABASE_URL: empty.databaseUrl,
+      EVENTS_FOLDER: folder,
+    });
+    expect(log).toContainEqual(expect.objectContaining({ msg: 'database schema is up to date' }));
+    expect([code, JSON.stringify(log.at(-1))]).toEqual([1, expect.stringContaining('typo.yaml')]);
   });
 
   it('names the session that holds it up, and goes on when that has ended', async () => {

@@ -77,10 +77,6 @@ if (ignored !== null) {
 
 try {
   checkOwnServers(configuration);
-  const folder = configuration.EVENTS_FOLDER;
-  const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];
-  const own = readEventFiles(paths, (warning) => logger.warn(formatProblem(warning)));
-  watch.markDone('reading the files');
   keepChecking();
   await Promise.all([
     runStep('the database schema', () =>
@@ -91,6 +87,11 @@ try {
     ).then((versions) => logger.info({ versions }, 'database schema is up to date')),
     runStep('the topics', createTopics).then(() => logger.info('topics are ready')),
   ]);
+  // After the migration, because the services of this release wait for that, and a bad file must not hold them up.
+  const folder = configuration.EVENTS_FOLDER;
+  const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];
+  const own = readEventFiles(paths, (warning) => logger.warn(formatProblem(warning)));
+  watch.markDone('reading the files');
   const demoEvents = SEED_DEMO_EVENT ? readDemoEvents() : [];
   const applied = [
     ...(await runStep('the events', () => putEventsOnSale(DATABASE_URL, own, { onProgress }))),
