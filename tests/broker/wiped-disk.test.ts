@@ -54,6 +54,9 @@ describe('a broker that restarts with an empty disk', () => {
       ({ leader, elr }) => leader < 0 && sorted(elr).join() === '2,3',
     );
     expect(stateWithoutLeader.logEndOffset).toBe(0);
+    const statusOf = async (path: string) => (await fetch(`${one.httpUrl}${path}`)).status;
+    await expect.poll(() => statusOf('/healthz')).toBe(200);
+    expect(await statusOf('/readyz')).toBe(503);
 
     await two.process.restart();
     const stateWithLeader = await waitForState(two, 'broker 2 leads', ({ leader }) => leader >= 0);

@@ -25,7 +25,7 @@ import { GroupCoordinator } from './groups/group-coordinator.ts';
 import { handlerTable } from './handlers/index.ts';
 import { brokerMetricsText } from './http/broker-metrics-text.ts';
 import { BrokerEvents } from './http/broker-events.ts';
-import { brokerState, type BrokerStatus } from './http/broker-state.ts';
+import { brokerState, type BrokerStatus, isInSync } from './http/broker-state.ts';
 import { type Health, shortageHealth } from './http/http-endpoints.ts';
 import { nodeReport } from './http/node-report.ts';
 import { partitionReply } from './http/partition-routes.ts';
@@ -329,6 +329,7 @@ class Broker implements RunningBroker {
     const events = new BrokerEvents(this.services, () => nodeReport(this.services, this.#member, this.#status()));
     return {
       health: () => this.#health(),
+      isInSync: () => isInSync(this.services),
       refresh: (done: () => void) => this.#replicas.disk.refresh(done),
       metrics: () => brokerMetricsText(this.services, quorum, this.#processMetrics(), this.#directory),
       state: () => brokerState(this.services, quorum, this.#status()),

@@ -30,3 +30,10 @@ export function brokerState(services: BrokerServices, quorum: DescribedQuorum, s
     groups: groups.summaries(),
   };
 }
+
+/** Whether this broker is in the ISR of each partition of which it has a replica. */
+export function isInSync({ metadata: { image, nodeId } }: BrokerServices): boolean {
+  return Array.from(image.topics.values()).every(({ partitions }) =>
+    partitions.every(({ replicas, isr }) => !replicas.includes(nodeId) || isr.includes(nodeId)),
+  );
+}

@@ -1,6 +1,6 @@
 /**
- * HTTP server of a node: `/healthz`, `/livez`, `/metrics` and `/state`, and on brokers `/events` and `/partitions`. It is
- * read-only, limits connections and request times, and binds the loopback interface by default.
+ * HTTP server of a node: `/healthz`, `/readyz`, `/livez`, `/metrics` and `/state`, and on brokers `/events` and
+ * `/partitions`. It is read-only, limits connections and request times, and binds the loopback interface by default.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -35,6 +35,8 @@ export function shortageHealth(shortages: readonly (Shortage | null)[]): Pick<He
 
 export interface HttpHandlers {
   health(): Health;
+  /** Whether a broker is in the ISR of all its partitions. */
+  readonly isInSync?: () => boolean;
   metrics(): string;
   /** Updates what `health` and `metrics` report. */
   readonly refresh?: (done: () => void) => void;
@@ -101,7 +103,7 @@ export class HttpEndpoints {
     const url = new URL(address);
     const { refresh } = this.#handlers;
     const respond = (): void => this.#respond(url, request, response);
-    if (refresh !== undefined && ['/healthz', '/metrics'].includes(url.pathname)) refresh(respond);
+    if (refresh !== undefined && ['/healthz', '/readyz', '/metrics'].includes(url.pathname)) refresh(respond);
     else respond();
   }
 
@@ -125,6 +127,12 @@ export class HttpEndpoints {
         const health = this.#handlers.health();
         return jsonReply(health.ready ? 200 : 503, health);
       }
+      // A rolling restart waits for this before it stops the next node.
+      case '/readyz': {
+        const health = this.#handlers.health();
+        const ready = health.ready && this.#handlers.isInSync?.() !== false;
+        return jsonReply(ready ? 200 : 503, { ...health, ready });
+      }
       // A restart frees no space, and loads no partition faster.
       case '/livez':
         return jsonReply(200, { state: this.#handlers.health().state });
@@ -134,7 +142,7 @@ export class HttpEndpoints {
         return jsonReply(200, this.#handlers.state());
       default: {
         const ofBroker = partitions === undefined ? [] : ['/events', '/partitions/'];
-        return jsonReply(404, { paths: ['/healthz', '/livez', '/metrics', '/state', ...ofBroker] });
+        return jsonReply(404, { paths: ['/healthz', '/readyz', '/livez', '/metrics', '/state', ...ofBroker] });
       }
     }
   }
