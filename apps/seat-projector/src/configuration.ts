@@ -11,7 +11,7 @@ export const configurationSchema = z.object({
   ...giveWayFields,
   CONSUMER_GROUP: field.name
     .default('seat-map')
-    .describe('Group whose committed offsets only show the lag, and which must differ between instances.'),
+    .describe('Group whose committed offsets only show the lag. Instances may share it.'),
   WORKER_GROUP: field.name
     .default('db-writer')
     .describe('Group of the reservation workers, whose offsets are the starting point if the topics are incomplete.'),

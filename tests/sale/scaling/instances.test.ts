@@ -31,10 +31,7 @@ it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster e
   });
   onTestFinished(() => stack[Symbol.asyncDispose]());
   reportLogTails(() => loggingProcessesIn(stack.dataDirectory));
-  const projector = await stack.startAnother('seat-projector', 'seat-projector-2', {
-    ...appEnvironment,
-    CONSUMER_GROUP: 'seat-map-2',
-  });
+  const projector = await stack.startAnother('seat-projector', 'seat-projector-2', appEnvironment);
   const { apps, bookingApiUrl: url } = stack.endpoints;
   const apiUrls = ['booking-api', 'booking-api-2', 'booking-api-3'].map((name) => apps[name] ?? '');
   const instances = { url, apiUrls, mapUrls: [apps['seat-projector'] ?? '', projector.url] };
