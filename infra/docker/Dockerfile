@@ -82,6 +82,7 @@ COPY examples/events examples/events
 COPY apps apps
 COPY --from=programs /app/apps/reservation-worker apps/reservation-worker
 COPY infra/docker/seatlog.mjs infra/docker/restore.mjs infra/docker/
+COPY --chmod=755 infra/docker/seatlog.sh /usr/local/bin/seatlog
 CMD ["node", "apps/cli/src/main.ts"]
 
 FROM runtime AS ticketing
@@ -89,5 +90,7 @@ COPY --from=ticketing-packages /app ./
 COPY libs libs
 COPY examples/events examples/events
 COPY --from=programs /app/apps apps
+# On Kubernetes, provisioning creates these users in Seatlog's brokers.
+COPY infra/kafka/strimzi/users.yaml infra/kafka/strimzi/
 # Under a memory limit, V8 would choose so small a young generation that a crowd keeps the garbage collector busy.
 CMD ["node", "--enable-source-maps", "--max-semi-space-size=32", "--no-memory-reducer", "apps/booking-api/dist/main.js"]

@@ -7,3 +7,4 @@ images:
   - name: seatlog-ticketing
     newName: registry.example.com/seatlog-ticketing
     newTag: 0.12.0
+  - { name: seatlog-tools, newName: registry.example.com/seatlog-tools, newTag: 0.12.0 }

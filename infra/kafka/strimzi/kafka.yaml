@@ -24,7 +24,7 @@ spec:
       type: jmxPrometheusExporter
       valueFrom:
         configMapKeyRef: { name: kafka-metrics, key: jmx-exporter.yaml }
-  # There is no topic operator, because the provision job creates the topics.
+  # There is no topic operator, because the pod `provision` creates the topics.
   entityOperator:
     userOperator: {}
   kafkaExporter: {}

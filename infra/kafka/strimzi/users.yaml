@@ -1,4 +1,5 @@
 # One user per service. Strimzi stores its credentials in a secret with the same name. Read and Write imply Describe.
+# For Seatlog's own brokers, the pod `provision` creates the same users and secrets from this file.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata:
@@ -100,7 +101,7 @@ spec:
       - { resource: { type: topic, name: reservation-events }, operations: [Read] }
       - { resource: { type: topic, name: reservation-events.dlq }, operations: [Read] }
       - { resource: { type: topic, name: refund-events }, operations: [Read] }
-      # Each projector has a group of its own, such as seat-map-2.
+      # A projector may have a group of its own, such as seat-map-2.
       - { resource: { type: group, name: seat-map, patternType: prefix }, operations: [Read] }
       - { resource: { type: group, name: db-writer }, operations: [Describe] }
       - { resource: { type: topic, name: seat-states }, operations: [Read, Write] }
@@ -137,4 +138,4 @@ spec:
     acls:
       - { resource: { type: topic, name: '*' }, operations: [Read, DescribeConfigs] }
       - { resource: { type: group, name: '*' }, operations: [Describe] }
-      - { resource: { type: cluster }, operations: [Describe] }
+      - { resource: { type: cluster }, operations: [Describe, DescribeConfigs] }

@@ -19,7 +19,7 @@ spec:
           labels: { severity: critical }
           annotations:
             summary: 'No booking API is running.'
-            description: 'Nobody can buy a seat. Check its pods and the provision job.'
+            description: 'Nobody can buy a seat. Check its pods and the provisioning.'
         - alert: SeatlogReservationsFailing
           expr: |
             sum(rate(booking_reservation_requests_total{outcome=~"failed|OVERLOADED|RESERVATION_(NOT_WRITTEN|UNKNOWN)|.*_UNAVAILABLE"}[5m]))

@@ -22,3 +22,16 @@ spec:
     - port: tcp-prometheus
       relabelings:
         - { targetLabel: job, replacement: seatlog-kafka }
+---
+# Seatlog's own brokers.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: broker
+spec:
+  selector:
+    matchLabels: { app.kubernetes.io/name: broker, app.kubernetes.io/part-of: seatlog }
+  podMetricsEndpoints:
+    - port: metrics
+      relabelings:
+        - { targetLabel: job, replacement: seatlog-kafka }

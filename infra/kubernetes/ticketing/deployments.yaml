@@ -1,11 +1,12 @@
 # The patches in kustomization.yaml add the image, the probes and the common environment.
+# No number of replicas is given, because each `apply` would return to it. provision.yaml sets the first one.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: booking-api
   labels: { app.kubernetes.io/name: booking-api }
 spec:
-  replicas: 2
+  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: booking-api }
   template:
@@ -37,11 +38,6 @@ spec:
             - name: OPERATOR_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
             - { name: SEAT_PROJECTOR_URL, value: 'http://seat-projector' }
-            # Your ingress must set this header.
-            - { name: CLIENT_ADDRESS_HEADER, value: 'x-forwarded-for' }
-            - { name: MAX_HELD_SEATS_PER_ADDRESS, value: '48' }
-            - { name: MAX_DRAWN_PLACES_PER_ADDRESS, value: '8' }
-            - { name: MAX_SEATS_PER_SESSION, value: '12' }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -49,7 +45,7 @@ metadata:
   name: reservation-worker
   labels: { app.kubernetes.io/name: reservation-worker }
 spec:
-  replicas: 2
+  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: reservation-worker }
   template:
@@ -71,7 +67,6 @@ metadata:
   name: outbox-relay
   labels: { app.kubernetes.io/name: outbox-relay }
 spec:
-  replicas: 1
   selector:
     matchLabels: { app.kubernetes.io/name: outbox-relay }
   template:
@@ -91,7 +86,6 @@ metadata:
   name: refund-notifier
   labels: { app.kubernetes.io/name: refund-notifier }
 spec:
-  replicas: 1
   selector:
     matchLabels: { app.kubernetes.io/name: refund-notifier }
   template:
@@ -124,7 +118,7 @@ metadata:
   name: seat-projector
   labels: { app.kubernetes.io/name: seat-projector }
 spec:
-  replicas: 1
+  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: seat-projector }
   template:
@@ -146,7 +140,6 @@ metadata:
   name: event-statistics
   labels: { app.kubernetes.io/name: event-statistics }
 spec:
-  replicas: 1
   # An instance of the former release must not run beside a new one. See docs/reference/upgrading.md.
   strategy: { type: Recreate }
   selector:
@@ -168,7 +161,6 @@ metadata:
   name: console
   labels: { app.kubernetes.io/name: console }
 spec:
-  replicas: 1
   selector:
     matchLabels: { app.kubernetes.io/name: console }
   template:
@@ -187,8 +179,8 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
             - name: DOOR_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
-            # Other pods can reach the console, so all its routes need OPERATOR_SECRET.
-            - { name: PROTECT_CONSOLE, value: 'true' }
             - { name: BOOKING_API_URL, value: 'http://booking-api' }
             - { name: CONSOLE_URL, value: 'http://localhost:8081' }
             - { name: MAP_URL, value: 'http://seat-projector' }
+            - name: PUBLIC_MAP_URL
+              valueFrom: { configMapKeyRef: { name: ticketing, key: MAP_URL } }

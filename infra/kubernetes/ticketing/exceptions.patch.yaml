@@ -27,3 +27,39 @@ spec:
           # A sold-out hall of 100,000 seats takes a little more than 512 MiB.
           resources:
             limits: { memory: 1Gi }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: provision
+spec:
+  template:
+    spec:
+      automountServiceAccountToken: true
+      containers:
+        - name: app
+          # The new pods of an upgrade wait for this one, so it must fit on a node that they have filled.
+          resources:
+            requests: { cpu: 10m, memory: 64Mi }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: seatlog
+spec:
+  template:
+    spec:
+      containers:
+        - name: app
+          image: seatlog-tools:0.12.0
+          # `doctor` checks the settings of all services.
+          envFrom:
+            - configMapRef: { name: ticketing }
+            - secretRef: { name: ticketing }
+          resources:
+            requests: { cpu: 100m, memory: 64Mi }
+            limits: { memory: 3Gi }
+      volumes:
+        # A restore unpacks the backup here.
+        - name: tmp
+          emptyDir: { sizeLimit: 20Gi }

@@ -1,6 +1,7 @@
+# The base of every overlay: the services, their provisioning, the command line and the backups. It has no store.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [provision.yaml, deployments.yaml, services.yaml, payment-simulator.yaml]
+resources: [provision.yaml, deployments.yaml, services.yaml, payment-simulator.yaml, tools.yaml]
 labels:
   - pairs: { app.kubernetes.io/part-of: seatlog }
     includeTemplates: true
@@ -10,10 +11,18 @@ configMapGenerator:
       - BROKERS=seatlog-kafka-bootstrap:9093
       - KAFKA_SECURITY_PROTOCOL=SASL_SSL
       - KAFKA_SASL_MECHANISM=SCRAM-SHA-512
+      - REPLICATION_FACTOR=3
+      - SEED_DEMO_EVENT=true
       - HTTP_HOST=0.0.0.0
       - HTTP_PORT=8080
       - PAYMENT_SIMULATOR_URL=http://payment-simulator
-      - PAYMENT_RATE_LIMIT=0
+      # The ingress must set this header.
+      - CLIENT_ADDRESS_HEADER=x-forwarded-for
+      - MAX_HELD_SEATS_PER_ADDRESS=48
+      - MAX_DRAWN_PLACES_PER_ADDRESS=8
+      - MAX_SEATS_PER_SESSION=12
+      # Other pods can reach the console, so all its routes need OPERATOR_SECRET.
+      - PROTECT_CONSOLE=true
       # Addresses for browsers. These values work with `kubectl port-forward`.
       - SHOP_URL=http://localhost:8080
       - MAP_URL=http://localhost:8082
@@ -22,5 +31,5 @@ patches:
   - path: pod.patch.yaml
     target: { kind: Deployment|Job }
   - path: server.patch.yaml
-    target: { kind: Deployment }
+    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (provision,seatlog)' }
   - path: exceptions.patch.yaml

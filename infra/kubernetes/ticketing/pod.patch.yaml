@@ -20,8 +20,9 @@ spec:
           env:
             - name: DATABASE_URL
               valueFrom: { secretKeyRef: { name: ticketing, key: DATABASE_URL } }
+            # A Kafka with a public certificate does not need it.
             - name: KAFKA_SSL_CA_PEM
-              valueFrom: { secretKeyRef: { name: seatlog-cluster-ca-cert, key: ca.crt } }
+              valueFrom: { secretKeyRef: { name: seatlog-cluster-ca-cert, key: ca.crt, optional: true } }
           resources:
             requests: { cpu: 250m, memory: 256Mi }
             limits: { memory: 512Mi }

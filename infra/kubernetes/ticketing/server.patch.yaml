@@ -1,4 +1,4 @@
-# Settings of the pods that keep running.
+# Settings of the pods that serve HTTP.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -27,7 +27,9 @@ spec:
             timeoutSeconds: 5
           readinessProbe:
             httpGet: { path: /health/ready, port: http }
+            periodSeconds: 5
             timeoutSeconds: 5
+            failureThreshold: 6
           # Requests still arrive until every proxy has removed the pod.
           lifecycle:
             preStop: { sleep: { seconds: 5 } }

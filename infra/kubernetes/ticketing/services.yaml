@@ -25,6 +25,15 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: event-statistics
+spec:
+  selector: { app.kubernetes.io/name: event-statistics }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -42,3 +51,30 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: { app.kubernetes.io/name: reservation-worker }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: seat-projector
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: seat-projector }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: outbox-relay
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: outbox-relay }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: refund-notifier
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: refund-notifier }

@@ -1,0 +1,47 @@
+/**
+ * The init container of the pod `provision` on Kubernetes. It does what a manifest cannot say. The arguments name its
+ * steps, all of which are idempotent.
+ */
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { errorMessage, retry } from '@seatlog/runtime';
+import { createLogger } from '@seatlog/service';
+import { isUnavailable } from '../unavailable.ts';
+import { setFirstReplicas } from './first-replicas.ts';
+import { createKafkaUsers, parseKafkaUsers } from './kafka-users.ts';
+import { apiOfPod } from './kubernetes-api.ts';
+import { ensureLogin, ensureTrialSecret } from './secrets.ts';
+
+const USERS_FILE = 'infra/kafka/strimzi/users.yaml';
+const RETRY_FOR_MS = 600_000;
+
+const logger = createLogger({ service: 'provision', level: 'info' });
+const api = apiOfPod();
+const steps = process.argv.slice(2);
+
+async function createUsers(): Promise<void> {
+  await using client = createClient({ brokers: process.env['BROKERS'] ?? '', ...securityFromEnvironment(process.env) });
+  // The brokers allow `admin` everything.
+  const users = [...parseKafkaUsers(readFileSync(USERS_FILE, 'utf8')), { name: 'admin', acls: [] }];
+  await retry(() => createKafkaUsers(client.admin(), users, (name) => ensureLogin(api, name)), {
+    isTransient: (error) => isUnavailable(error) && performance.now() < RETRY_FOR_MS,
+    onRetry: (error, attempt) => logger.warn({ reason: errorMessage(error), attempt }, 'transient failure, retrying'),
+    signal: new AbortController().signal,
+    sleep: (ms) => sleep(ms),
+    random: Math.random,
+  });
+}
+
+try {
+  if (steps.includes('secret')) await ensureTrialSecret(api);
+  // One pod of each service can sell too, so a failure must not hold up the migration.
+  if (steps.includes('replicas')) {
+    await setFirstReplicas(api).catch((error: unknown) => logger.warn({ error }, 'some services have only one pod'));
+  }
+  if (steps.includes('users')) await createUsers();
+  logger.info({ steps }, 'set-up is done');
+} catch (error) {
+  logger.fatal({ error }, 'set-up failed');
+  process.exitCode = 1;
+}
