@@ -64,6 +64,10 @@ const NEEDS: Readonly<Record<string, Need>> = {
   },
   k6: { isMet: () => succeeds('k6', 'version'), remedy: 'Install k6 (micromamba install k6, or see k6.io).' },
   kcat: program('kcat', 'kcat', '-V'),
+  kubectl: {
+    isMet: () => isOnPath('kubectl'),
+    remedy: 'Install kubectl (micromamba install kubernetes-client, or see kubernetes.io).',
+  },
   nginx: program('nginx-light', 'nginx', '-v'),
   'pg-dump': {
     isMet: () => Number(/\d+/.exec(String(spawnSync('pg_dump', ['--version']).stdout))?.[0]) >= 18,

@@ -1,14 +1,14 @@
-// @module-tag long
 /**
  * Runs the services with the environment, users and ACLs of the manifests in infra/kubernetes. A secured Seatlog broker
  * replaces Strimzi's cluster.
  *
  * @module-tag long
+ * @module-tag kubectl
  */
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { parseEnv, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { demoEvent } from '@seatlog/booking-database';
 import { appOf, shopServices } from '@seatlog/contracts';
 import { type Admin, createClient, type NewAcl, securityFromEnvironment } from '@seatlog/kafka-client';
@@ -17,6 +17,8 @@ import {
   type BrokerServer,
   childEnvironment,
   createClusterSecurity,
+  freePort,
+  query,
   repositoryRoot,
   startApp,
   startBroker,
@@ -24,34 +26,24 @@ import {
 import { testServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import { BookingApi } from '@seatlog/shop-client';
 import { readText } from '../repository/compose-file.ts';
+import { type Manifest, Overlay } from './manifests.ts';
 
-interface Manifest<Spec> {
-  metadata: { name: string };
-  spec: Spec;
-}
-type Variable = { name: string; value?: string; valueFrom?: { secretKeyRef: { name: string; key: string } } };
-type Workload = Manifest<{ template: { spec: { containers: [{ command: string[]; env: Variable[] }] } } }>;
 type KafkaUser = Manifest<{
   authorization: { acls: { resource: { type: string; name?: string; patternType?: string }; operations: string[] }[] };
 }>;
 
-const manifests = <T>(file: string): T[] =>
-  parseAllDocuments(readText(`infra/kubernetes/${file}`)).map((one) => one.toJS());
-const containerOf = ({ spec }: Workload) => spec.template.spec.containers[0];
-const deployments = [
-  manifests<Workload>('ticketing/payment-simulator.yaml')[0]!,
-  ...manifests<Workload>('ticketing/deployments.yaml'),
-];
-const users = manifests<KafkaUser>('../kafka/strimzi/users.yaml');
+/** The API is not ready without the provider. */
+const deployments = [...new Set(['payment-simulator', ...shopServices.map(({ name }) => name)])];
 
 const dataDirectory = folderOfSuite();
 const resources = new AsyncDisposableStack();
 /** Values by `secret/key`. */
 const secrets = new Map<string, string>();
 const apps = new Map<string, AppServer>();
+let overlay: Overlay;
+let users: readonly KafkaUser[];
 let broker: BrokerServer;
 let admin: Admin;
 
@@ -73,16 +65,13 @@ async function createUser({ metadata: { name }, spec }: KafkaUser): Promise<void
   await admin.createAcls(acls as NewAcl[]);
 }
 
-function environmentOf(workload: Workload): Record<string, string> {
-  const [base] = manifests<{ configMapGenerator: [{ literals: string[] }] }>('ticketing/kustomization.yaml');
-  const variables = [...manifests<Workload>('ticketing/pod.patch.yaml'), workload].flatMap(
-    (one) => containerOf(one).env,
-  );
-  const resolved = variables.map(({ name, value, valueFrom }) => [
+function environmentOf(deployment: string): Record<string, string> {
+  const resolved = (overlay.containerOf(deployment).env ?? []).map(({ name, value, valueFrom = {} }) => [
     name,
-    value ?? secrets.get(`${valueFrom?.secretKeyRef.name}/${valueFrom?.secretKeyRef.key}`),
+    value ??
+      overlay.settings[valueFrom.configMapKeyRef?.key ?? ''] ??
+      secrets.get(`${valueFrom.secretKeyRef?.name}/${valueFrom.secretKeyRef?.key}`),
   ]);
-  const configMap = parseEnv(base!.configMapGenerator[0].literals.join('\n'));
   const local = {
     BROKERS: broker.address,
     REPLICATION_FACTOR: '1',
@@ -91,7 +80,7 @@ function environmentOf(workload: Workload): Record<string, string> {
     PAYMENT_SIMULATOR_FOLDER: `${dataDirectory}/payments`,
     PAYMENT_WEBHOOK_URL: '',
   };
-  return { ...configMap, ...Object.fromEntries(resolved), ...local };
+  return { ...overlay.settings, ...Object.fromEntries(resolved), ...local };
 }
 
 async function scrape(): Promise<string> {
@@ -100,6 +89,8 @@ async function scrape(): Promise<string> {
 }
 
 beforeAll(async () => {
+  overlay = await Overlay.render('.');
+  users = overlay.all('KafkaUser');
   const { properties, environment, caFile } = await createClusterSecurity(dataDirectory);
   const services = resources.adopt(await testServices(), (started) => started.stop());
   broker = resources.use(await startBroker({ dataDirectory, properties }));
@@ -109,39 +100,31 @@ beforeAll(async () => {
   secrets.set('ticketing/REDIS_URL', services.redisUrl);
   secrets.set('ticketing/TOKEN_SECRET', randomUUID());
   await Promise.all(users.map(createUser));
-  for (const job of manifests<Workload>('ticketing/provision.yaml')) {
-    const options = { cwd: repositoryRoot, env: childEnvironment(environmentOf(job)) };
-    await promisify(execFile)(process.execPath, containerOf(job).command.slice(1), options);
-  }
+  const options = { cwd: repositoryRoot, env: childEnvironment(environmentOf('provision')) };
+  await promisify(execFile)(process.execPath, ['apps/provision/src/main.ts'], options);
 });
 
-for (const deployment of deployments) {
+for (const name of deployments) {
   beforeAll(async () => {
-    const { name } = deployment.metadata;
-    const environment = environmentOf(deployment);
+    const environment = environmentOf(name);
     apps.set(name, resources.use(await startApp({ app: appOf(name), name, dataDirectory, environment })));
   });
 }
 
 afterAll(() => resources.disposeAsync());
 
-it.each(shopServices)(
-  'deploys $name, which may use exactly its topics and groups',
-  ({ name, reads = [], writes = [] }) => {
-    const deployment = deployments.find(({ metadata }) => metadata.name === name)!;
-    expect(containerOf(deployment).command.at(-1)).toContain(`apps/${appOf(name)}/`);
-    const acls = users.find(({ metadata }) => metadata.name === name)?.spec.authorization.acls ?? [];
-    const permitted = (type: string, operation: string) =>
-      new Set(
-        acls.flatMap(({ resource, operations }) =>
-          resource.type === type && resource.name !== '*' && operations.includes(operation) ? resource.name : [],
-        ),
-      );
-    expect(permitted('topic', 'Write')).toEqual(new Set(writes));
-    expect(permitted('topic', 'Read')).toEqual(new Set(reads.map(({ topic }) => topic)));
-    expect(permitted('group', 'Read')).toEqual(new Set(reads.flatMap(({ group }) => group ?? [])));
-  },
-);
+it.each(shopServices)('$name may use exactly its topics and groups', ({ name, reads = [], writes = [] }) => {
+  const acls = users.find(({ metadata }) => metadata.name === name)?.spec.authorization.acls ?? [];
+  const permitted = (type: string, operation: string) =>
+    new Set(
+      acls.flatMap(({ resource, operations }) =>
+        resource.type === type && resource.name !== '*' && operations.includes(operation) ? resource.name : [],
+      ),
+    );
+  expect(permitted('topic', 'Write')).toEqual(new Set(writes));
+  expect(permitted('topic', 'Read')).toEqual(new Set(reads.map(({ topic }) => topic)));
+  expect(permitted('group', 'Read')).toEqual(new Set(reads.flatMap(({ group }) => group ?? [])));
+});
 
 it('permits each service what it needs to sell and refund a seat', async () => {
   const api = new BookingApi(apps.get('booking-api')!.url, 1);
@@ -183,3 +166,27 @@ it.each(['alerts.yaml', 'dashboards/ticketing.json', 'dashboards/kafka.json'])(
     expect(used.filter((name) => !exported.includes(name.replace(/_bucket$/, '')))).toEqual([]);
   },
 );
+
+it.for(deployments.slice(1))('T35: a new %s waits for a missing migration, beside the old one', async (service) => {
+  const rename = (name: string) =>
+    query(secrets.get('ticketing/DATABASE_URL')!, `UPDATE schema_migrations SET name = ${name} WHERE version = 27`);
+  const groups = (shopServices.find(({ name }) => name === service)?.reads ?? []).flatMap(({ group }) => group ?? []);
+  const countMembers = async () =>
+    groups.length === 0 ? [] : (await admin.describeGroups(groups)).map(({ members }) => members.length);
+  const readiness = async (url: string) => (await fetch(`${url}/health/ready`)).json();
+  const [membersBefore, port] = [await countMembers(), await freePort()];
+
+  await rename("'other-' || name");
+  const environment = environmentOf(service);
+  const starting = startApp({ app: appOf(service), name: `${service}-2`, dataDirectory, environment, port });
+  try {
+    await expect
+      .poll(() => readiness(`http://127.0.0.1:${port}`))
+      .toMatchObject({ status: 'unavailable', checks: { schema: { detail: expect.stringContaining('0027-') } } });
+    await expect.poll(() => readiness(apps.get(service)!.url)).toMatchObject({ status: 'ok' });
+    expect(await countMembers()).toEqual(membersBefore);
+  } finally {
+    await rename('substr(name, 7)');
+    await (await starting).stop();
+  }
+});

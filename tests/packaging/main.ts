@@ -1,4 +1,4 @@
-/** `npm run deployment`: tests docker-compose.yml on a Docker engine. The exit code is 0 or 1. */
+/** `npm run deployment`: tests docker-compose.yml on Docker, or the manifests on Kubernetes. The exit code is 0 or 1. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,9 +8,10 @@ import { CommandError, layoutDirectory, print, runCommand, wipeDataDirectory } f
 import { abortable } from '@seatlog/runtime';
 import { ComposeProject, PROJECT } from './compose-project.ts';
 import { STEPS } from './compose-steps.ts';
+import { checkKubernetes } from './kubernetes-check.ts';
 import { sell } from './smoke-sale.ts';
 
-const HELP = `npm run deployment -- check [step...] | sell
+const HELP = `npm run deployment -- check [step...] | sell | kubernetes --context <name>
 
   check    build the images, start the project ${PROJECT} on free ports, run these steps (default: all), and remove it
 ${Object.entries(STEPS)
@@ -18,6 +19,9 @@ ${Object.entries(STEPS)
   .join('\n')}
   sell     run the smoke sale on a new, running Compose project, which needs empty volumes, the overlay
            infra/docker/published-stores.yml, and WAITING_ROOM=off MAX_HELD_SEATS_PER_ADDRESS=0 MAX_SEATS_PER_SESSION=0
+  kubernetes
+           start infra/kubernetes/trial in a new namespace of this context, buy seats, upgrade it under load, audit it,
+           and delete the namespace; the cluster needs the images of this checkout and seven volumes
   replay   deprecated: \`check sell\`, or \`seatlog demo --smoke\` if there is no Docker
 `;
 
@@ -63,7 +67,7 @@ async function replay(folder: string, signal: AbortSignal): Promise<boolean> {
 
 await runCommand(async (signal) => {
   const { values, positionals } = parseArgs({
-    options: { help: { type: 'boolean', short: 'h' } },
+    options: { help: { type: 'boolean', short: 'h' }, context: { type: 'string' } },
     allowPositionals: true,
   });
   if (values.help === true) {
@@ -71,13 +75,16 @@ await runCommand(async (signal) => {
     return 0;
   }
   const [action = '', ...names] = positionals;
+  const { context = '' } = values;
   const actions: Readonly<Record<string, (folder: string) => Promise<boolean>>> = {
     check: (folder) => check(names, folder, signal),
+    kubernetes: (folder) => checkKubernetes(context, folder, timed, signal),
     replay: (folder) => replay(folder, signal),
     sell: (folder) => abortable(sell(process.env, folder), signal),
   };
   const areSteps = names.every((name) => action === 'check' && Object.hasOwn(STEPS, name));
-  if (!Object.hasOwn(actions, action) || !areSteps) throw new CommandError(HELP);
+  if (!Object.hasOwn(actions, action) || !areSteps || (action === 'kubernetes') !== (context !== ''))
+    throw new CommandError(HELP);
   mkdirSync(layoutDirectory('deployment'), { recursive: true });
   const folder = mkdtempSync(join(layoutDirectory('deployment'), `${action}-`));
   let isOk = false;

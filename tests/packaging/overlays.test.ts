@@ -1,0 +1,81 @@
+// @module-tag kubectl
+import { appOf, shopServices } from '@seatlog/contracts';
+import { describe, expect, it } from 'vitest';
+import { controllerRoutes, shopRoutes } from '../compatibility/surface/routes.ts';
+import { Overlay } from './manifests.ts';
+
+const NOT_SERVICES = ['gateway', 'provision', 'seatlog'];
+const rendered = new Map();
+const render = (folder): Promise<Overlay> =>
+  rendered.get(folder) ?? rendered.set(folder, Overlay.render(folder)).get(folder);
+const namesOf = (objects) => objects.map(({ metadata }) => metadata.name);
+
+describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) => {
+  it('runs the services of the table, and leaves their number of pods to the operator', async () => {
+    const overlay = await render(folder);
+    const services = overlay.all('Deployment').filter(({ metadata }) => !NOT_SERVICES.includes(metadata.name));
+    expect(new Set(namesOf(services))).toEqual(new Set(shopServices.map(({ name }) => name)));
+    for (const { metadata, spec } of services) {
+      expect(overlay.containerOf(metadata.name).command?.at(-1)).toContain(`apps/${appOf(metadata.name)}/`);
+      expect(spec).toMatchObject({ selector: { matchLabels: { 'app.kubernetes.io/name': metadata.name } } });
+      expect(spec.replicas).toBe(metadata.name === 'payment-simulator' ? 1 : undefined);
+    }
+  });
+
+  it('has no job, which `apply` cannot change, no secret, and no image without a version', async () => {
+    const overlay = await render(folder);
+    expect(overlay.all('Job', 'Secret')).toEqual([]);
+    const images = JSON.stringify(overlay.objects).match(/(?<="image":")[^"]+/g);
+    expect(images?.filter((image) => !/:\d/.test(image))).toEqual([]);
+  });
+
+  it('keeps the Pod Security level `restricted`', async () => {
+    const overlay = await render(folder);
+    const jobs = overlay.all<any>('CronJob').map(({ spec }) => spec.jobTemplate);
+    for (const { spec } of [...overlay.all('Deployment', 'StatefulSet'), ...jobs]) {
+      const { securityContext, containers, initContainers = [] } = spec.template.spec;
+      expect(securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
+      for (const { securityContext: own } of [...containers, ...initContainers]) {
+        expect(own).toMatchObject({ allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } });
+      }
+    }
+  });
+});
+
+it('a trial needs only the secret that it generates, and leaves one of two cores to the cluster', async () => {
+  const workloads = (await render('trial')).all('Deployment', 'StatefulSet');
+  const containers = workloads.flatMap(({ metadata, spec }) => {
+    const pods =
+      spec.replicas ?? (['booking-api', 'reservation-worker', 'seat-projector'].includes(metadata.name) ? 2 : 1);
+    return Array.from({ length: pods }, () => spec.template.spec.containers[0]);
+  });
+  const references = containers.flatMap(({ env = [] }) =>
+    env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []),
+  );
+  expect(new Set(references.flatMap(({ name, optional }) => (optional ? [] : name)))).toEqual(new Set(['ticketing']));
+  expect(containers.reduce((sum, { resources }) => sum + Number.parseInt(resources.requests.cpu, 10), 0)).toBeLessThan(
+    1000,
+  );
+});
+
+it('a public shop publishes the routes of buyers under one name, and none that the Caddyfile hides', async () => {
+  const overlay = await render('public');
+  const [{ host, http }] = overlay.all<any>('Ingress')[0]!.spec.rules;
+  const serviceOf = (url) =>
+    http.paths
+      .filter(({ path, pathType }) => url === path || (pathType === 'Prefix' && url.startsWith(`${path}/`)))
+      .toSorted((one, other) => other.path.length - one.path.length)[0]?.backend.service.name;
+  const routes = [...shopRoutes(), ...controllerRoutes('booking-api')].map(([route]) => /\/[^`]*/.exec(route!)![0]);
+  const pages = ['/', '/hall/hamlet', '/tickets/token', '/door', '/assets/index.js', '/shop.json', '/docs'];
+  const unpublished = [...routes, ...pages].filter((url) => serviceOf(url) !== 'booking-api');
+  expect(new Set(unpublished)).toEqual(new Set(['/lab/switches', '/lab/switches/process']));
+  expect(['/metrics', '/health', '/health/ready', '/v1/payment_intents'].map(serviceOf).filter(Boolean)).toEqual([]);
+  expect(['/halls/hamlet/stream', '/halls/rebuild'].map(serviceOf)).toEqual(['seat-projector', 'booking-api']);
+  const url = `https://${host}`;
+  expect(overlay.settings).toMatchObject({
+    PUBLIC_SHOP: 'true',
+    SEED_DEMO_EVENT: 'false',
+    SHOP_URL: url,
+    MAP_URL: url,
+  });
+});
