@@ -70,7 +70,7 @@ export default class ClosingLineReporter implements Reporter {
       ...unhandledErrors.map(({ message }, index) => failure('unhandled error', String(index + 1), message)),
     ]);
     const rules = {
-      ids: ruleIdsIn(readFileSync(join(root, 'docs/reference/rules.md'), 'utf8')),
+      ids: ruleIdsIn(readFileSync(join(root, 'tests/rules.md'), 'utf8')),
       excusesMachine: isLongRun,
     };
     const hasAllTests = testPart === 'all' || (testPart === 'rest' && RESULTS_FILE !== undefined);

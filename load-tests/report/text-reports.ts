@@ -132,7 +132,7 @@ export function markdownReport(summary: RunSummary): string {
 }
 
 /**
- * What a page in `docs/reference/experiments` shows of its run. Its index says what holds for every run. The date and
+ * What a page in `load-tests/experiments` shows of its run. Its index says what holds for every run. The date and
  * the commit stay in `plan.json`.
  */
 export function markdownFigures(summary: RunSummary): string {

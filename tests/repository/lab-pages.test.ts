@@ -1,4 +1,4 @@
-// Generates docs/reference/experiments from the files in load-tests/experiments and from the kept runs.
+// Generates the pages in load-tests/experiments from the experiment files and the kept runs beside them.
 // `npx vitest run lab-pages -u` updates the pages.
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,14 +8,13 @@ import { expect, it } from 'vitest';
 
 const NOTE =
   '<!-- Generated from load-tests/experiments and the kept runs. Update with npx vitest run lab-pages -u -->';
-const folder = join(repositoryRoot, 'docs/reference/experiments');
+const folder = join(repositoryRoot, 'load-tests/experiments');
 const experiments = listExperiments();
 const kept = experiments.filter(({ name }) => existsSync(join(folder, name, 'plan.json')));
-const matrixOf = (name: string) => `load-tests/experiments/${name}.yaml`;
 
 /** The comment at the top of an experiment's file. */
 function explanationOf(name: string): string {
-  const [comment = ''] = /^(# .*\n)*/.exec(readFileSync(join(repositoryRoot, matrixOf(name)), 'utf8')) ?? [];
+  const [comment = ''] = /^(# .*\n)*/.exec(readFileSync(join(folder, `${name}.yaml`), 'utf8')) ?? [];
   return comment.replaceAll(/^# /gm, '');
 }
 
@@ -27,18 +26,14 @@ it('each page and each kept run belongs to an experiment', () => {
 
 it.each(kept)('the page of $name has its explanation and the figures of its kept run', async ({ name, question }) => {
   expect(explanationOf(name)).not.toBe('');
-  const page = [
-    `# ${question}`,
-    NOTE,
-    `${explanationOf(name)}The settings are in [${name}.yaml](../../../${matrixOf(name)}).\n`,
-  ];
+  const page = [`# ${question}`, NOTE, `${explanationOf(name)}The settings are in [${name}.yaml](${name}.yaml).\n`];
   const run = new RunFolder(join(folder, name)).read();
   await expect(pageWithFigures(page.join('\n\n'), run)).toMatchFileSnapshot(join(folder, `${name}.md`));
 });
 
 it('the index lists every experiment', async () => {
   const rows = experiments.map(({ name, question }) => {
-    const target = kept.some((one) => one.name === name) ? `${name}.md` : `../../../${matrixOf(name)}`;
+    const target = kept.some((one) => one.name === name) ? `${name}.md` : `${name}.yaml`;
     return `| [${name}](${target}) | ${question} |`;
   });
   const index = `# Experiments of the lab
@@ -46,9 +41,9 @@ it('the index lists every experiment', async () => {
 ${NOTE}
 
 \`seatlog lab run NAME\` repeats an experiment. Each page shows a kept run, whose full report is
-\`seatlog lab report docs/reference/experiments/NAME\`. Figures are medians, with their range in brackets. A table omits the
-kinds of damage that never occurred. Read [the limits of the lab](../../experiments.md#limits) and
-[what each experiment leaves out](../not-measured.md) before you quote a figure.
+\`seatlog lab report load-tests/experiments/NAME\`. Figures are medians, with their range in brackets. A table omits the
+kinds of damage that never occurred. Read [the limits of the lab](../../docs/experiments.md#limits) and
+[what each experiment leaves out](../../docs/reference/not-measured.md) before you quote a figure.
 
 | name | question |
 | --- | --- |

@@ -1,4 +1,4 @@
-// Checks docs/reference/rules.md. The summary of `npm run test:all` checks that each rule has a test that passed.
+// Checks tests/rules.md. The summary of `npm run test:all` checks that each rule has a test that passed.
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -13,7 +13,7 @@ interface Rule {
   readonly implementedIn: readonly string[];
 }
 
-const rules: readonly Rule[] = read('docs/reference/rules.md')
+const rules: readonly Rule[] = read('tests/rules.md')
   .split('\n')
   .flatMap((line) => {
     const [, id, rest] = /^\| ([CHMXZKRSTQWFPEL]\d+) \|(.*)\|$/.exec(line) ?? [];
@@ -24,7 +24,7 @@ const rules: readonly Rule[] = read('docs/reference/rules.md')
 
 it('the summary of a run checks every rule', () => {
   expect(rules.length).toBeGreaterThan(90);
-  expect(ruleIdsIn(read('docs/reference/rules.md'))).toEqual([...new Set(rules.map(({ id }) => id))]);
+  expect(ruleIdsIn(read('tests/rules.md'))).toEqual([...new Set(rules.map(({ id }) => id))]);
 });
 
 describe('every rule', () => {
