@@ -11,7 +11,7 @@ import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
-import { findShop, requireEvent, withDatabase } from './shop-database.ts';
+import { findShop, requireEvent, withDatabase } from '../shop-database.ts';
 
 const POLL_MS = 500;
 const STALLED_AFTER_MS = 30_000;

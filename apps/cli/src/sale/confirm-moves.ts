@@ -1,7 +1,7 @@
 import type { EventOutcome } from '@seatlog/booking-database';
 import { terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
-import { confirm } from './confirm.ts';
+import { confirm } from '../confirm.ts';
 
 /**
  * Asks before events with orders are moved, and throws unless the answer is yes. Without a terminal it asks nothing,

@@ -31,7 +31,7 @@ import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
 import { confirmMoves } from './confirm-moves.ts';
-import { findShop, requireEvent, type Shop, withDatabase } from './shop-database.ts';
+import { findShop, requireEvent, type Shop, withDatabase } from '../shop-database.ts';
 
 /** A single wait is normal during a sale. */
 const WAITS_BEFORE_NOTE = 2;

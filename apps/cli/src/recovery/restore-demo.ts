@@ -1,0 +1,26 @@
+/** `seatlog demo --restore`. It runs when the stores are ready, and before any service starts. */
+import { writeFileSync } from 'node:fs';
+import type { Context } from '../context.ts';
+import { OperationError } from '../failures.ts';
+import { restoreShop } from './run-restore.ts';
+import { readContents } from './shop-contents.ts';
+import { demoSecretFile, secretIn, type TargetShop } from './target-shop.ts';
+
+export async function restoreDemo(
+  context: Context,
+  demo: Required<TargetShop>,
+  file: string,
+  accept: readonly string[] | undefined,
+): Promise<void> {
+  // Otherwise each repetition of the same command line would take the shop back to the backup.
+  if ((await readContents(demo.databaseUrl)).reservations.length > 0) {
+    throw new OperationError(
+      `the demo in ${demo.dataDirectory} has orders already, so nothing was restored`,
+      'start it without --restore, or name a new folder with --data',
+    );
+  }
+  await restoreShop(context, demo, file, { yes: true, accept, workerGroup: 'db-writer' });
+  // Later starts must accept the tickets also without the variable.
+  const secret = secretIn(context.terminal.env, 'TOKEN_SECRET');
+  if (secret !== undefined) writeFileSync(demoSecretFile(demo.dataDirectory), secret, { mode: 0o600, flush: true });
+}

@@ -1,0 +1,55 @@
+/** The shop that a backup is taken of or restored into: its servers, and the secrets with which it checks tickets. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fingerprintOf, MIN_TOKEN_SECRET_LENGTH } from '@seatlog/booking';
+import { findRunningDemo } from '@seatlog/demo';
+import { bareValue } from '@seatlog/runtime';
+import { field } from '@seatlog/service';
+import { type ExternalServices, externalServices } from '@seatlog/ticketing-stack';
+import type { Context, Terminal } from '../context.ts';
+import { OperationError } from '../failures.ts';
+
+export interface TargetShop extends ExternalServices {
+  readonly databaseUrl: string;
+  /** Set if it is a demo. */
+  readonly dataDirectory?: string;
+}
+
+/** Returns the demo in the folder `data`, else the servers in the variables, else the running demo. */
+export function findTargetShop({ terminal }: Context, data?: string): TargetShop {
+  const { databaseUrl, ...others } = externalServices(terminal.env);
+  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, ...others };
+  const { endpoints, dataDirectory } = findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+  return { ...endpoints, dataDirectory };
+}
+
+export function demoSecretFile(dataDirectory: string): string {
+  return join(dataDirectory, 'token-secret');
+}
+
+/** The entry point of Compose sets TOKEN_SECRET_FILE if the shop uses a generated secret. */
+export function whereSecretIs({ dataDirectory }: TargetShop, env: Terminal['env']): string {
+  if (dataDirectory !== undefined) return `Unless you have set it, it is in\n      ${demoSecretFile(dataDirectory)}`;
+  const file = env['TOKEN_SECRET_FILE'];
+  if (!file) return 'It is among the variables of the booking API.';
+  return `Add the line that this prints to .env:\n      docker compose exec booking-api cat ${file}`;
+}
+
+/**
+ * Returns the fingerprints of the secrets that the shop accepts if it is started with the variables of this command.
+ * A secret that it has yet to generate is not among them. Returns null if the command does not have its variables.
+ */
+export function configuredSecrets({ dataDirectory }: TargetShop, env: Terminal['env']): string[] | null {
+  const file = dataDirectory && demoSecretFile(dataDirectory);
+  const secret = secretIn(env, 'TOKEN_SECRET') ?? (file && existsSync(file) ? readFileSync(file, 'utf8') : '');
+  if (secret === '' && !file && !env['TOKEN_SECRET_FILE']) return null;
+  const list = secretIn(env, 'FORMER_TOKEN_SECRETS');
+  const { data: former = [], error } = field.secrets(MIN_TOKEN_SECRET_LENGTH).optional().safeParse(list);
+  if (error) throw new OperationError(`FORMER_TOKEN_SECRETS: ${error.issues[0]?.message}`, 'correct the variable');
+  return [secret, ...former].filter((each) => each !== '').map(fingerprintOf);
+}
+
+/** As the services read it: an empty variable counts as absent, and any other is taken exactly. */
+export function secretIn(env: Terminal['env'], variable: string): string | undefined {
+  return bareValue(env[variable] ?? '') === '' ? undefined : env[variable];
+}

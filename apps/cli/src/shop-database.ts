@@ -1,0 +1,63 @@
+import { resolve } from 'node:path';
+import {
+  type BookingDatabase,
+  type CatalogueEvent,
+  isSlowStatement,
+  isTransientDatabaseError,
+  openDatabase,
+  readEvent,
+  SLOW_STATEMENT,
+} from '@seatlog/booking-database';
+import { findRunningDemo } from '@seatlog/demo';
+import { CommandError } from '@seatlog/local-stack';
+import { externalServices } from '@seatlog/ticketing-stack';
+import { errorMessage, quoted } from '@seatlog/runtime';
+import { OperationError } from './failures.ts';
+
+export interface Shop {
+  readonly databaseUrl: string;
+  /** null unless it is a demo. */
+  readonly shopUrl: string | null;
+}
+
+/** Writing the seats of a stadium takes much longer than the statements of a sale. */
+const STATEMENT_TIMEOUT_MS = 120_000;
+/** SQLSTATE of a missing table and of a missing column. */
+const OLD_SCHEMA: readonly unknown[] = ['42P01', '42703'];
+
+/** Returns the demo in the folder `data`, else DATABASE_URL, else the running demo. Throws a `CommandError`. */
+export function findShop(data?: string): Shop {
+  const { databaseUrl } = externalServices();
+  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, shopUrl: null };
+  const { endpoints } = findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+  return { databaseUrl: endpoints.databaseUrl, shopUrl: endpoints.bookingApiUrl };
+}
+
+export async function withDatabase<Result>(
+  { databaseUrl }: Shop,
+  work: (database: BookingDatabase) => Promise<Result>,
+): Promise<Result> {
+  await using database = openDatabase({
+    url: databaseUrl,
+    applicationName: 'seatlog-cli',
+    statementTimeoutMs: STATEMENT_TIMEOUT_MS,
+  });
+  try {
+    return await work(database);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && OLD_SCHEMA.includes(error.code)) {
+      throw new CommandError(
+        'The database does not have the tables of this release. Run provision or seatlog demo with it first.',
+      );
+    }
+    if (isSlowStatement(error)) throw new CommandError(`${SLOW_STATEMENT}. Try again when it is less busy.`);
+    if (isTransientDatabaseError(error)) throw new CommandError(`Cannot use the database: ${errorMessage(error)}`);
+    throw error;
+  }
+}
+
+export async function requireEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent> {
+  const event = await readEvent(database, eventId);
+  if (event !== null) return event;
+  throw new OperationError(`the event ${quoted(eventId)} does not exist`, '`seatlog events list --all` shows the ids');
+}
