@@ -3,20 +3,12 @@ import { CommanderError } from '@commander-js/extra-typings';
 import { AdminError, KafkaClientError } from '@seatlog/kafka-client';
 import { ProtocolError } from '@seatlog/kafka-protocol';
 import { CommandError, LocalStackError } from '@seatlog/local-stack/command';
-import { InputError, terminalLines } from '@seatlog/runtime';
+import { InputError, OperationError, terminalLines } from '@seatlog/runtime';
 import type { Context } from './context.ts';
 
 const ExitCode = { failed: 1, invalidUsage: 2, interrupted: 130 } as const;
 
-/** A valid command that could not be executed. The hint says what to do next. */
-export class OperationError extends Error {
-  readonly hint: string;
-
-  constructor(message: string, hint: string) {
-    super(message);
-    this.hint = hint;
-  }
-}
+export { OperationError };
 
 export class UsageError extends OperationError {}
 

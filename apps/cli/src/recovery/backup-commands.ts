@@ -1,7 +1,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { abortable } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
-import { HARMS, harmNames } from './harms.ts';
+import { harmNames } from './harm-names.ts';
+import { HARMS } from './harms.ts';
 
 const DATABASE = `Without --data, it uses the database in DATABASE_URL, else the running demo.`;
 

@@ -4,9 +4,8 @@ import { open } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage, systemSleep } from '@seatlog/runtime';
-import type { Context } from '../context.ts';
-import { OperationError } from '../failures.ts';
+import { errorMessage, OperationError, systemSleep } from '@seatlog/runtime';
+import type { Caller } from './caller.ts';
 
 const READER_POLL_MS = 200;
 
@@ -29,9 +28,9 @@ export function fileIn(path: string, prefix: string): string {
   }
 }
 
-export function destinationOf(context: Context, path: string, temporaryFolder: string): Destination {
+export function destinationOf(caller: Caller, path: string, temporaryFolder: string): Destination {
   const partial = join(temporaryFolder, 'outgoing.dump');
-  const { stdout } = context.terminal;
+  const { stdout } = caller.terminal;
   const fd = 'fd' in stdout ? Number(stdout.fd) : null;
   const output = fd === null ? undefined : fs.fstatSync(fd);
   const found = path === '-' ? output : fs.statSync(path, { throwIfNoEntry: false });
@@ -43,10 +42,10 @@ export function destinationOf(context: Context, path: string, temporaryFolder: s
   }
   // The standard output also has names such as /dev/stdout.
   if (path === '-' || (found !== undefined && found.dev === output?.dev && found.ino === output.ino)) {
-    const deliver = (): Promise<void> => copyToStdout(context, partial, output?.isFile() ? fd : null);
+    const deliver = (): Promise<void> => copyToStdout(caller, partial, output?.isFile() ? fd : null);
     return { name: 'the standard output', partial, isStdout: true, deliver };
   }
-  if (found?.isFIFO()) return { name: path, partial, deliver: () => copyToPipe(context, partial, path) };
+  if (found?.isFIFO()) return { name: path, partial, deliver: () => copyToPipe(caller, partial, path) };
   return fileDestination(path);
 }
 
@@ -91,17 +90,17 @@ function followLinks(path: string): string {
 }
 
 /** `fd` is set if the output is a file. `process.stdout` would neither sync it nor notice a short write to a full disk. */
-async function copyToStdout(context: Context, file: string, fd: number | null): Promise<void> {
+async function copyToStdout(caller: Caller, file: string, fd: number | null): Promise<void> {
   for await (const chunk of fs.createReadStream(file)) {
-    if (fd === null) await context.write(chunk);
+    if (fd === null) await caller.write(chunk);
     else fs.writeFileSync(fd, chunk);
   }
   if (fd !== null) fs.fsyncSync(fd);
 }
 
 /** It makes no blocking call, so that Ctrl-C ends the wait for a reader. */
-async function copyToPipe(context: Context, file: string, pipe: string): Promise<void> {
-  const { signal } = context.terminal;
+async function copyToPipe(caller: Caller, file: string, pipe: string): Promise<void> {
+  const { signal } = caller.terminal;
   for (let attempt = 0; ; attempt += 1) {
     try {
       const fd = fs.openSync(pipe, fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
@@ -109,7 +108,7 @@ async function copyToPipe(context: Context, file: string, pipe: string): Promise
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENXIO') throw error;
     }
-    if (attempt === 0) context.note(`Waiting for a reader of ${pipe}`);
+    if (attempt === 0) caller.note(`Waiting for a reader of ${pipe}`);
     await systemSleep(READER_POLL_MS, signal);
   }
 }

@@ -4,9 +4,8 @@ import { join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
-import { errorMessage } from '@seatlog/runtime';
-import type { Terminal } from '../context.ts';
-import { OperationError } from '../failures.ts';
+import { errorMessage, OperationError } from '@seatlog/runtime';
+import type { Caller } from './caller.ts';
 import { OTHER_FILE } from './dump-file.ts';
 
 /** By the first bytes of the file. */
@@ -15,7 +14,11 @@ const DECOMPRESSORS = [
   ['\x28\xb5\x2f\xfd', createZstdDecompress],
 ] as const;
 
-export async function openBackup(path: string, temporaryFolder: string, { stdin, signal }: Terminal): Promise<string> {
+export async function openBackup(
+  path: string,
+  temporaryFolder: string,
+  { stdin, signal }: Caller['terminal'],
+): Promise<string> {
   if (path === '-' && stdin.isTTY === true) throw new OperationError('the standard input is a terminal', OTHER_FILE);
   let file = resolve(path);
   try {

@@ -7,7 +7,7 @@ import {
   readMigrations,
 } from '@seatlog/booking-database';
 import { describeObject, objectsAfter, type ShopObject, shopObjects } from '@seatlog/recovery';
-import { OperationError } from '../failures.ts';
+import { OperationError } from '@seatlog/runtime';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';
 
 export const OTHER_FILE = 'name a file of `seatlog backup`, or of pg_dump --format=custom';

@@ -1,6 +1,3 @@
-import { InvalidArgumentError } from '@commander-js/extra-typings';
-import { commaSeparated } from '../arguments.ts';
-
 /** What makes a restore harmful, by the name with which an operator accepts it. */
 export const HARMS = {
   'other-shop': 'this shop has orders, and nothing in common with the backup',
@@ -14,10 +11,3 @@ export const HARMS = {
 } as const;
 
 export type HarmName = keyof typeof HARMS;
-
-/** Parses the value of `--accept`. */
-export function harmNames(text: string, previous: readonly string[] = []): readonly string[] {
-  const names = commaSeparated(text, previous);
-  if (names.every((name) => Object.hasOwn(HARMS, name))) return names;
-  throw new InvalidArgumentError(`Use ${Object.keys(HARMS).join(', ')}.`);
-}

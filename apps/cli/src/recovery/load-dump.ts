@@ -15,7 +15,7 @@ import {
   sqlBeforeRestore,
   sqlToMigrateRestored,
 } from '@seatlog/recovery';
-import { OperationError } from '../failures.ts';
+import { OperationError } from '@seatlog/runtime';
 import { type DumpFile, explainUnreadable } from './dump-file.ts';
 import { fitScript } from './fit-script.ts';
 import type { PostgresPrograms } from './postgres-programs.ts';

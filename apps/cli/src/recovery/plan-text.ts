@@ -3,17 +3,10 @@ import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
 import { objectsAfter, shopObjects } from '@seatlog/recovery';
 import { tablesAmong } from './dump-file.ts';
 import { type Harm, idsOf, missingSecrets, ownerOf, type PlanFacts } from './restore-plan.ts';
+import type { PlanNames } from './restore-shop.ts';
 import type { ShopContents } from './shop-contents.ts';
 
 const MAX_LISTED = 10;
-
-export interface PlanNames {
-  readonly createdAt: string;
-  readonly database: string;
-  /** Where the present tables are saved; null if they are empty. */
-  readonly saveTo: string | null;
-  readonly publications: readonly string[];
-}
 
 const OWNERS: Readonly<Record<ReturnType<typeof ownerOf>, string>> = {
   'this shop': 'The backup is of this shop.',

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { getCACertificates } from 'node:tls';
-import type { Terminal } from '../context.ts';
-import { OperationError } from '../failures.ts';
+import { OperationError } from '@seatlog/runtime';
+import type { Caller } from './caller.ts';
 
 type Name = 'pg_dump' | 'pg_restore' | 'psql';
 
@@ -39,7 +39,7 @@ export class PostgresPrograms implements Disposable {
   readonly #signal: AbortSignal;
   readonly #serverMajor: number;
 
-  constructor(databaseUrl: string, serverMajor: number, { env, signal }: Terminal) {
+  constructor(databaseUrl: string, serverMajor: number, { env, signal }: Caller['terminal']) {
     this.#signal = signal;
     this.#serverMajor = serverMajor;
     const url = new URL(databaseUrl);

@@ -8,7 +8,6 @@ import {
   KafkaClientError,
   securityFromEnvironment,
 } from '@seatlog/kafka-client';
-import { LocalStackError } from '@seatlog/local-stack';
 import {
   compareWithLog,
   type ConsumerIdentity,
@@ -20,8 +19,6 @@ import {
   readGaps,
   workersOf,
 } from '@seatlog/recovery';
-import { checkExternalServices } from '@seatlog/ticketing-stack';
-import { hasCode } from '../failures.ts';
 import type { ShopContents } from './shop-contents.ts';
 
 export interface TopicPreview<Value> {
@@ -45,6 +42,12 @@ export interface ReplayPreview {
   readonly failure?: string;
 }
 
+export interface ShopBrokers {
+  readonly brokers?: string;
+  /** Returns why they cannot be used, or null. A client would retry until its request times out. */
+  checkBrokers(brokers: string): Promise<string | null>;
+}
+
 interface Reading {
   readonly client: KafkaClient;
   readonly backup: ShopContents;
@@ -56,14 +59,15 @@ const NO_TOPIC: TopicPreview<never> = { topicId: null, hasDiverged: true, delete
 const NO_LOG: ReplayPreview = { orders: NO_TOPIC, endings: NO_TOPIC, admissions: NO_TOPIC };
 
 export async function previewReplay(
-  brokers: string | undefined,
+  { brokers, checkBrokers }: ShopBrokers,
   workerGroup: string,
   backup: ShopContents,
   signal: AbortSignal,
 ): Promise<ReplayPreview> {
   if (brokers === undefined) return { ...NO_LOG, failure: 'BROKERS is not set' };
+  const failure = await checkBrokers(brokers);
+  if (failure !== null) return { ...NO_LOG, failure };
   try {
-    await checkExternalServices({ brokers });
     const options = { brokers, clientId: 'seatlog-restore', allowAutoTopicCreation: false };
     await using client = createClient({ ...options, ...securityFromEnvironment() });
     const reading = { client, backup, consumers: [workersOf(workerGroup), ...databaseConsumers], signal };
@@ -79,7 +83,6 @@ export async function previewReplay(
       ),
     };
   } catch (error) {
-    if (error instanceof LocalStackError) return { ...NO_LOG, failure: error.problem };
     if (error instanceof KafkaClientError && !signal.aborted) return { ...NO_LOG, failure: error.message };
     throw error;
   }
@@ -94,7 +97,8 @@ async function previewTopic<T extends AnyTopic, Value>(
   if (consumer === undefined) throw new Error(`no consumer stores a position in ${topic.name}`);
   const positions = backup.positions.filter((each) => each.consumer === consumer.name);
   const compared = await compareWithLog({ read: () => Promise.resolve(positions) }, client, consumer).catch(
-    (error: Error) => (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION') ? null : Promise.reject(error)),
+    (error: Error) =>
+      error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : Promise.reject(error),
   );
   if (compared === null) return NO_TOPIC;
   const { log } = compared;

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
-import { restoreShop } from './run-restore.ts';
+import { restoreInto } from './run-restore.ts';
 import { readContents } from './shop-contents.ts';
 import { demoSecretFile, secretIn, type TargetShop } from './target-shop.ts';
 
@@ -19,7 +19,7 @@ export async function restoreDemo(
       'start it without --restore, or name a new folder with --data',
     );
   }
-  await restoreShop(context, demo, file, { yes: true, accept, workerGroup: 'db-writer' });
+  await restoreInto(context, demo, file, { yes: true, accept, workerGroup: 'db-writer' });
   // Later starts must accept the tickets also without the variable.
   const secret = secretIn(context.terminal.env, 'TOKEN_SECRET');
   if (secret !== undefined) writeFileSync(demoSecretFile(demo.dataDirectory), secret, { mode: 0o600, flush: true });

@@ -1,40 +1,13 @@
-/** `seatlog recover` (T15, T17). The services do most of the work, and the command can be interrupted and repeated. */
-import { reservationEvents } from '@seatlog/booking';
-import { CatalogueRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import {
-  countDeleted,
-  countRecords,
-  databaseConsumers,
-  GroupOffsets,
-  PositionRepository,
-  servicesOf,
-  skipMissingRecords,
-  workersOf,
-} from '@seatlog/recovery';
-import { systemSleep } from '@seatlog/runtime';
+import { countDeleted, countRecords, databaseConsumers, servicesOf, workersOf } from '@seatlog/recovery';
 import { SeatLock } from '@seatlog/seat-lock';
-import type { Context } from '../context.ts';
-import {
-  countUnrecordedOrders,
-  type Findings,
-  findUnknownSales,
-  readFindings,
-  type Stores,
-  type UnknownSale,
-} from './recovery-findings.ts';
 import { auditEndpoints, findEndpoints } from '../audit/run-audit.ts';
-import { withDatabase } from '../shop-database.ts';
+import type { Context } from '../context.ts';
 import { describeStall } from '../doctor/work-checks.ts';
+import { withDatabase } from '../shop-database.ts';
+import { type RecoverOptions, type RecoverReport, recoverShop } from './recover-shop.ts';
+import { countUnrecordedOrders, type Findings, type Stores, type UnknownSale } from './recovery-findings.ts';
 
-interface RecoverOptions {
-  readonly dryRun?: true;
-  readonly acceptLoss?: true;
-  readonly workerGroup: string;
-  readonly data?: string;
-}
-
-const POLL_MS = 1000;
 const STALLED_AFTER_MS = 15_000;
 const REDIS_OPTIONS = { clientName: 'seatlog-recover', lockTtlMs: 1, commandTimeoutMs: 30_000 } as const;
 const MAX_LISTED_SEATS = 20;
@@ -58,7 +31,10 @@ that you want to honour in the event file, and run \`seatlog recover --accept-lo
 
 type Say = (...lines: readonly string[]) => Promise<void>;
 
-export async function runRecover(context: Context, options: RecoverOptions): Promise<number> {
+export async function runRecover(
+  context: Context,
+  options: RecoverOptions & { readonly data?: string },
+): Promise<number> {
   const endpoints = await findEndpoints(context, options.data, 'Checking');
   await using resources = new AsyncDisposableStack();
   const { brokers, databaseUrl, redisUrl } = endpoints;
@@ -67,9 +43,10 @@ export async function runRecover(context: Context, options: RecoverOptions): Pro
   const workers = workersOf(options.workerGroup);
   const consumers = databaseConsumers.map((consumer) => (consumer.name === workers.name ? workers : consumer));
   const say: Say = (...lines) => context.write(lines.map((line) => `${line}\n`).join(''));
-  const isRecoverable = await withDatabase({ databaseUrl, shopUrl: null }, (database) =>
-    recover(context, { database, client, seatLock, consumers }, options, say),
-  );
+  const isRecoverable = await withDatabase({ databaseUrl, shopUrl: null }, (database) => {
+    const stores = { database, client, seatLock, consumers };
+    return recoverShop(stores, options, reportOn(context, say, stores, options), context.terminal.signal);
+  });
   if (!isRecoverable) return 1;
   if (options.dryRun === true) return say('Dry run: nothing has changed, and nothing was audited.').then(() => 0);
   const exitCode = await auditEndpoints(context, endpoints, {});
@@ -77,69 +54,21 @@ export async function runRecover(context: Context, options: RecoverOptions): Pro
   return exitCode;
 }
 
-/** Returns false if orders are lost, and the operator has not accepted that. */
-async function recover(context: Context, stores: Stores, options: RecoverOptions, say: Say): Promise<boolean> {
-  const { acceptLoss = false, dryRun = false } = options;
-  const workers = workersOf(options.workerGroup);
-  const found = await readFindings(stores);
-  await say(
-    ...describeDatabase(found),
-    ...(await describeLog(found, stores)),
-    ...describeRedis(found),
-    CANNOT_COME_BACK,
-  );
-  const deleted = countDeleted(found.behind.find(({ name }) => name === workers.name)?.gaps ?? []);
-  if (deleted > 0 && !acceptLoss) {
-    await say('The shop stays closed, because it would sell the seats of the deleted orders again.', REMEDY);
-    return false;
-  }
-  if (deleted > 0) await say(`${deleted} records of orders are given up. Their seats go on sale again.`);
-  // Only the replay shows which of the sold seats the log lacks too.
-  if (dryRun && found.pending.length > 0) return true;
-  const positions = new PositionRepository(stores.database);
-  if (deleted > 0) await skipMissingRecords(positions, stores.client, workers, 'deleted');
-  if (!dryRun) await follow(context, stores);
-  if (!dryRun && (await findUnknownSales(stores)).length > 0) await followBacklog(context, stores, workers.group);
-  if (!dryRun) await repairRedis(stores, say);
-  const unknown = await findUnknownSales(stores);
-  if (unknown.length > 0) {
-    await say(
-      ...describeUnknownSales(unknown),
-      acceptLoss ? 'They go on sale again.' : `They are not for sale. ${REMEDY}`,
-    );
-    if (!acceptLoss) return false;
-  }
-  if (dryRun) return true;
-  if (unknown.length > 0) await giveUp(stores, unknown);
-  const repaired = (await follow(context, stores)).repaired.slice(found.repaired.length);
-  if (repaired.length > 0) await say(`Repaired. ${describeRejections(repaired)}`);
-  return true;
-}
-
-/** Gives Redis the sales and cancellations that it has lost. The database must be current. */
-async function repairRedis({ database, seatLock }: Stores, say: Say): Promise<void> {
-  const catalogue = new CatalogueRepository(database);
-  let seats = 0;
-  for (const { eventId } of await catalogue.readEvents()) {
-    const { restored, cleared } = await seatLock.reconcile(
-      eventId,
-      await catalogue.readReservedSeats(eventId),
-      catalogue,
-    );
-    seats += restored + cleared;
-  }
-  if (seats > 0) await say(`Repaired. Redis lacked ${seats} sales or cancellations of seats.`);
-}
-
-/** Frees the seats, unless the database has an earlier buyer. A worker then rejects and refunds their orders. */
-async function giveUp({ database, seatLock }: Stores, sales: readonly UnknownSale[]): Promise<void> {
-  const catalogue = new CatalogueRepository(database);
-  const live = await catalogue.readLiveReservations(sales.map(({ seatId }) => seatId));
-  const owners = new Map(live.map((owner) => [owner.seatId, owner]));
-  await seatLock.updateSeats(
-    sales.map((sale) => ({ type: 'rejected', ...sale, owner: owners.get(sale.seatId) ?? null })),
-  );
-  await new PositionRepository(database).addLoss(reservationEvents.name);
+function reportOn(context: Context, say: Say, stores: Stores, { acceptLoss }: RecoverOptions): RecoverReport {
+  return {
+    findings: async (found) =>
+      say(...describeDatabase(found), ...(await describeLog(found, stores)), ...describeRedis(found), CANNOT_COME_BACK),
+    deletedRecords: (count) =>
+      acceptLoss
+        ? say(`${count} records of orders are given up. Their seats go on sale again.`)
+        : say('The shop stays closed, because it would sell the seats of the deleted orders again.', REMEDY),
+    unknownSales: (sales) =>
+      say(...describeUnknownSales(sales), acceptLoss ? 'They go on sale again.' : `They are not for sale. ${REMEDY}`),
+    repairedRedis: (seats) => say(`Repaired. Redis lacked ${seats} sales or cancellations of seats.`),
+    repairedLog: (losses) => say(`Repaired. ${describeRejections(losses)}`),
+    waitingForServices: () => progressOn(context),
+    waitingForBacklog: () => context.note('Waiting until reservation-worker has read the log to its end'),
+  };
 }
 
 function describeUnknownSales(sales: readonly UnknownSale[]): string[] {
@@ -191,14 +120,12 @@ function describeRedis({ unloadedEvents }: Findings): string[] {
   ];
 }
 
-/** Shows the progress of the services until nothing is left. */
-async function follow(context: Context, stores: Stores): Promise<Findings> {
+/** Shows the progress of the services, and each reason for a stall once. */
+function progressOn(context: Context): ReturnType<RecoverReport['waitingForServices']> {
   let shown = { text: '', at: 0 };
   const reasons = new Set<string>();
-  for (;;) {
-    const found = await readFindings(stores);
+  return (found, stalls) => {
     const waiting = waitingFor(found);
-    if (waiting === null) return found;
     if (waiting.text !== shown.text) {
       shown = { text: waiting.text, at: performance.now() };
       context.note(waiting.text);
@@ -208,27 +135,14 @@ async function follow(context: Context, stores: Stores): Promise<Findings> {
         `No progress. Check that these services run: ${waiting.services}. Their logs say what they wait for.`,
       );
     }
-    for (const stall of await new StuckWorkRepository(stores.database).readStalls()) {
+    for (const stall of stalls) {
       if (!reasons.has(stall.reason)) context.note(describeStall(stall));
       reasons.add(stall.reason);
     }
-    await systemSleep(POLL_MS, context.terminal.signal);
-  }
+  };
 }
 
-/** If the offsets of the workers have expired, the records that a restored database lacks look like a backlog. */
-async function followBacklog(context: Context, { client }: Stores, group: string): Promise<void> {
-  const { signal } = context.terminal;
-  const progress = new GroupOffsets(client, group);
-  const ends = await progress.endOffsets(signal);
-  for (let poll = 0; !(await progress.hasReached(ends, signal)); poll += 1) {
-    if (poll === 0) context.note('Waiting until reservation-worker has read the log to its end');
-    await systemSleep(POLL_MS, signal);
-  }
-}
-
-function waitingFor(found: Findings): { text: string; services: string } | null {
-  const { pending, behind, lostTopics, unloadedEvents } = found;
+function waitingFor({ pending, behind, lostTopics }: Findings): { text: string; services: string } {
   if (pending.length > 0) {
     const count = countRecords(behind.flatMap(({ gaps }) => gaps));
     const services = servicesOf(pending).join(', ');
@@ -236,5 +150,5 @@ function waitingFor(found: Findings): { text: string; services: string } | null 
   }
   const services = 'reservation-worker, refund-notifier';
   if (lostTopics.length > 0) return { text: 'Waiting for the repair of the lost records', services };
-  return unloadedEvents.length === 0 ? null : { text: 'Waiting for the seats in Redis', services: 'booking-api' };
+  return { text: 'Waiting for the seats in Redis', services: 'booking-api' };
 }

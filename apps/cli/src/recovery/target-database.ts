@@ -1,7 +1,7 @@
-import { CommandError, query } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/local-stack';
 import { selectObjects, type ShopObject, shopObjects } from '@seatlog/recovery';
-import { checkExternalServices } from '@seatlog/ticketing-stack';
-import { OperationError } from '../failures.ts';
+import { OperationError } from '@seatlog/runtime';
+import { query } from './query.ts';
 
 /** The database that a backup is taken of, or restored into. */
 export interface TargetDatabase {
@@ -55,7 +55,6 @@ export async function describeDatabase(
   databaseUrl: string,
   objects: readonly ShopObject[] = shopObjects(),
 ): Promise<TargetDatabase> {
-  await checkExternalServices({ databaseUrl });
   const schema = (await query(databaseUrl, 'SELECT current_schema()')).rows[0]?.['current_schema'];
   if (typeof schema !== 'string')
     throw new CommandError('No schema of the search_path exists in the database. Create it first.');

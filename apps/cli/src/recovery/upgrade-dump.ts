@@ -6,12 +6,12 @@
  */
 import { join } from 'node:path';
 import { isOwnMigration, MigrationError, type MigrationSession } from '@seatlog/booking-database';
-import { query } from '@seatlog/local-stack';
 import { COPY_SCHEMA, migrateCopy } from '@seatlog/recovery';
-import { OperationError } from '../failures.ts';
+import { OperationError } from '@seatlog/runtime';
 import { type DumpFile, readDump } from './dump-file.ts';
 import { loadCopy } from './load-dump.ts';
 import type { PostgresPrograms } from './postgres-programs.ts';
+import { query } from './query.ts';
 import { quoteName, type TargetDatabase } from './target-database.ts';
 
 export const WITHOUT_OWN_MIGRATIONS =

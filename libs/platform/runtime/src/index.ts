@@ -27,6 +27,7 @@ export type {
 export { errorMessage } from './node-errors.ts';
 export { remainingChunks } from './node-file-handle.ts';
 export { nodeFileSystem } from './node-file-system.ts';
+export { OperationError } from './operation-error.ts';
 export { watchParent } from './parent-watch.ts';
 export { peerTimeout, peerTimers } from './peer-timeouts.ts';
 export * from './text.ts';

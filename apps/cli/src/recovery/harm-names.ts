@@ -1,0 +1,10 @@
+import { InvalidArgumentError } from '@commander-js/extra-typings';
+import { commaSeparated } from '../arguments.ts';
+import { HARMS } from './harms.ts';
+
+/** Parses the value of `--accept`. */
+export function harmNames(text: string, previous: readonly string[] = []): readonly string[] {
+  const names = commaSeparated(text, previous);
+  if (names.every((name) => Object.hasOwn(HARMS, name))) return names;
+  throw new InvalidArgumentError(`Use ${Object.keys(HARMS).join(', ')}.`);
+}
