@@ -13,7 +13,7 @@ import { controllerState } from './http/quorum-state.ts';
 import { waitForControlledShutdowns } from './lifecycle/controlled-shutdowns.ts';
 import { type BrokerMetrics, createMetrics } from './metrics.ts';
 import type { BoundListener } from './network/socket-server.ts';
-import type { HttpAddress, NodeOptions, NodeState, RunningNode } from './config/node-options.ts';
+import type { HttpAddress, NodeOptions, NodeState, RunningNode } from './node-options.ts';
 import type { DescribedQuorum } from './raft/metadata-quorum.ts';
 import { QuorumMember } from './raft/quorum-member.ts';
 import { watchUncleanElections } from './metadata/unclean-elections.ts';

@@ -6,7 +6,7 @@ export { ConfigError } from './config/config-error.ts';
 export { readConfigFile } from './config/config-file.ts';
 export { settingsFromEnvironment } from './config/environment.ts';
 export { type LoadedConfig, loadConfig } from './config/load.ts';
-export type { RunningNode } from './config/node-options.ts';
+export type { RunningNode } from './node-options.ts';
 export { createLogger, type Logger } from './logger.ts';
 export { loadLinuxCalls } from './network/linux-calls.ts';
 export { startNode } from './node.ts';

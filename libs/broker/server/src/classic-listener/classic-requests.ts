@@ -4,7 +4,7 @@ import type { RequestProcessor } from '../network/connection.ts';
 import type { Exchange } from '../network/exchange.ts';
 import type { PeerChannel } from '../network/peer-channel.ts';
 import { interBrokerListener } from '../config/security-protocol.ts';
-import { leaderEndpoints } from '../handlers/leader-endpoints.ts';
+import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import {
   type ClassicRequest,

@@ -2,7 +2,7 @@
 import { partitionForGroup } from '@seatlog/group-coordinator';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { MetadataImage, PartitionImage } from '@seatlog/metadata-quorum';
-import { leaderEndpoints } from '../handlers/leader-endpoints.ts';
+import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
 
 export interface FindCoordinatorResult {
   readonly errorCode: number;

@@ -18,7 +18,7 @@ import { selectReplica } from '../replicas/replica-selector.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler, type RequestContext } from '../requests/handler.ts';
 import type { AuthorizedFetch } from '../security/rules/record-rules.ts';
-import { leaderEndpoints } from './leader-endpoints.ts';
+import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
 
 type FetchResponse = ResponseInput<typeof apis.fetch>;
 type PartitionResponse = FetchResponse['responses'][number]['partitions'][number];

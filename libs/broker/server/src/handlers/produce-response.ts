@@ -1,7 +1,7 @@
 import { type apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
 import type { ProduceOutcome } from '@seatlog/replication';
 import type { BrokerServices } from '../requests/services.ts';
-import { leaderEndpoints } from './leader-endpoints.ts';
+import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
 
 type TopicData = RequestOf<typeof apis.produce>['topicData'];
 export type ProduceResponse = ResponseInput<typeof apis.produce>;

@@ -1,4 +1,4 @@
-import type { NodeState } from '../config/node-options.ts';
+import type { NodeState } from '../node-options.ts';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 import type { LoadProgress } from '../replicas/broker-metadata-publisher.ts';
 import type { BrokerServices } from '../requests/services.ts';

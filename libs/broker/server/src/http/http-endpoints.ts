@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from '../logger.ts';
-import type { NodeState } from '../config/node-options.ts';
+import type { NodeState } from '../node-options.ts';
 import type { LoadProgress } from '../replicas/broker-metadata-publisher.ts';
 import type { Shortage } from '@seatlog/commit-log';
 import type { BrokerEvents } from './broker-events.ts';

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { parseEndpoint } from '../config/listener.ts';
 import type { Logger } from '../logger.ts';
-import type { HttpAddress } from '../config/node-options.ts';
+import type { HttpAddress } from '../node-options.ts';
 import { type HttpHandlers, HttpEndpoints } from './http-endpoints.ts';
 
 export interface NodeHttp {

@@ -1,5 +1,5 @@
 import type { QuorumReplicaInfo } from '@seatlog/metadata-quorum';
-import type { NodeState } from '../config/node-options.ts';
+import type { NodeState } from '../node-options.ts';
 import type { DescribedQuorum } from '../raft/metadata-quorum.ts';
 
 export function quorumState(quorum: DescribedQuorum): object {

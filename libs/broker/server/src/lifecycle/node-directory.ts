@@ -3,7 +3,7 @@ import { isInternalTopic } from '@seatlog/metadata-quorum';
 import { type BrokerPorts, nodePorts } from '../broker-ports.ts';
 import { resolveClusterId } from '../config/cluster-id.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import type { NodeOptions } from '../config/node-options.ts';
+import type { NodeOptions } from '../node-options.ts';
 import type { Logger } from '../logger.ts';
 import { DiskReserve } from '../resources/disk-reserve.ts';
 import { OpenFilesBudget } from '../resources/open-files-budget.ts';

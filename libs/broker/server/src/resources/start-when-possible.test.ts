@@ -3,7 +3,7 @@ import { ManualClock } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
 import { nodePorts } from '../broker-ports.ts';
 import { loadConfig } from '../config/load.ts';
-import type { RunningNode } from '../config/node-options.ts';
+import type { RunningNode } from '../node-options.ts';
 import { createLogger } from '../logger.ts';
 import { startWhenPossible } from './start-when-possible.ts';
 

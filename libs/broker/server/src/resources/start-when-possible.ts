@@ -2,7 +2,7 @@
 import { type Shortage, shortageOf } from '@seatlog/commit-log';
 import { abortable } from '@seatlog/runtime';
 import { nodePorts } from '../broker-ports.ts';
-import type { NodeOptions, RunningNode } from '../config/node-options.ts';
+import type { NodeOptions, RunningNode } from '../node-options.ts';
 import { shortageHealth } from '../http/http-endpoints.ts';
 import { listenHttp } from '../http/node-http.ts';
 

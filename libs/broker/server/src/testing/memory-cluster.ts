@@ -9,7 +9,7 @@ import { startBroker } from '../broker.ts';
 import { loadConfig } from '../config/load.ts';
 import { startController } from '../controller-node.ts';
 import { createLogger } from '../logger.ts';
-import type { NodeOptions, RunningNode } from '../config/node-options.ts';
+import type { NodeOptions, RunningNode } from '../node-options.ts';
 import type { PeerChannel, PeerOutcome } from '../network/peer-channel.ts';
 import { peerChannel } from '../network/peer-connections.ts';
 import type { InterceptedRequest } from '../requests/request-interceptor.ts';

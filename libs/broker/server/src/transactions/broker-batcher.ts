@@ -4,7 +4,7 @@ import type { CoordinatorOptions } from '../coordination/coordinator-runtime.ts'
 import type { PeerChannel } from '../network/peer-channel.ts';
 import { peerChannel } from '../network/peer-connections.ts';
 import { interBrokerListener } from '../config/security-protocol.ts';
-import { leaderEndpoints } from '../handlers/leader-endpoints.ts';
+import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
 
 /** Longer than the time for which the receiver waits for replication. */
 const REQUEST_TIMEOUT_MS = 10_000;

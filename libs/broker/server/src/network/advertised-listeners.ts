@@ -1,6 +1,6 @@
-import type { BrokerConfigValues } from './definitions.ts';
-import { parseListeners } from './listener.ts';
-import type { BoundListener } from '../network/socket-server.ts';
+import type { BrokerConfigValues } from '../config/definitions.ts';
+import { parseListeners } from '../config/listener.ts';
+import type { BoundListener } from './socket-server.ts';
 import type { AdvertisedListener } from '../requests/services.ts';
 
 /**

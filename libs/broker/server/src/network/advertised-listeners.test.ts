@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { advertisedListeners } from './advertised-listeners.ts';
-import { loadConfig } from './load.ts';
-import { nodeRoles } from './node-roles.ts';
+import { loadConfig } from '../config/load.ts';
+import { nodeRoles } from '../config/node-roles.ts';
 
 const valuesOf = (overrides: Record<string, string>) =>
   loadConfig({ overrides: new Map(Object.entries(overrides)) }).config.values;
