@@ -155,6 +155,24 @@ export default {
       to: { path: '^libs\\/broker\\/', pathNot: '^libs\\/broker\\/server\\/src\\/embedded\\.ts$' },
     },
     {
+      name: 'broker-config-stands-alone',
+      comment: 'Most folders of the broker read its configs, so `config` imports none of them.',
+      severity: 'error',
+      from: { path: '^libs\\/broker\\/server\\/src\\/config\\/', pathNot: isTest },
+      to: { path: '^libs\\/broker\\/server\\/src\\/(?!config\\/)' },
+    },
+    {
+      name: 'broker-handlers-are-on-top',
+      comment:
+        'The handlers use the other folders. Only those that serve or authorize the same requests import a handler.',
+      severity: 'error',
+      from: {
+        path: '^libs\\/broker\\/server\\/src\\/(?!(handlers|controller|raft|security)\\/)[^/]+\\/',
+        pathNot: isTest,
+      },
+      to: { path: '^libs\\/broker\\/server\\/src\\/handlers\\/' },
+    },
+    {
       name: 'ports-are-types-in-pure-cores',
       comment: 'The pure state machines import only the types of their ports.',
       severity: 'error',

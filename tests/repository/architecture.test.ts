@@ -85,6 +85,9 @@ describe('module boundaries', () => {
         ...Object.fromEntries(
           violations.map(([, folder, specifier]) => [violatingFile(folder, specifier), importOf(specifier)]),
         ),
+        'libs/broker/server/src/config/load.ts': importOf('../embedded.ts'),
+        'libs/broker/server/src/handlers/fetch.ts': 'export const value = 1;\n',
+        'libs/broker/server/src/transactions/markers.ts': importOf('../handlers/fetch.ts'),
         'libs/kafka/protocol/src/inner.ts': 'export const value = 1;\n',
         'libs/platform/runtime/src/one.ts': "import { two } from './two.ts';\nexport const one = () => two;\n",
         'libs/platform/runtime/src/two.ts': "import { one } from './one.ts';\nexport const two = () => one;\n",
@@ -94,6 +97,11 @@ describe('module boundaries', () => {
 
     it.each(violations)('%s', (_description, folder, specifier, rule) => {
       expect(output).toContain(`${rule}: ${violatingFile(folder, specifier)}`);
+    });
+
+    it("imports that make the broker's folders depend on each other", () => {
+      expect(output).toContain('broker-config-stands-alone: libs/broker/server/src/config/load.ts');
+      expect(output).toContain('broker-handlers-are-on-top: libs/broker/server/src/transactions/markers.ts');
     });
 
     it('circular imports', () => {

@@ -1,9 +1,9 @@
 import type { BrokerPorts } from './broker-ports.ts';
 import type { BrokerConfig } from './config/broker-config.ts';
 import type { Logger } from './logger.ts';
+import type { AdvertisedListener } from './network/advertised-listeners.ts';
 import type { DescribedQuorum } from './raft/metadata-quorum.ts';
 import type { RequestInterceptor } from './requests/request-interceptor.ts';
-import type { AdvertisedListener } from './requests/services.ts';
 import type { ReadOpenFilesLimit } from './resources/open-files-budget.ts';
 
 export interface NodeOptions {

@@ -1,7 +1,12 @@
 import type { BrokerConfigValues } from '../config/definitions.ts';
 import { parseListeners } from '../config/listener.ts';
 import type { BoundListener } from './socket-server.ts';
-import type { AdvertisedListener } from '../requests/services.ts';
+
+export interface AdvertisedListener {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+}
 
 /**
  * Returns the addresses that clients connect to: `advertised.listeners`, or else the bound listeners. `hostname` is

@@ -17,16 +17,11 @@ import type { GroupService } from '../groups/group-service.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { BrokerMetrics } from '../metrics.ts';
+import type { AdvertisedListener } from '../network/advertised-listeners.ts';
 import type { SystemCalls } from '../network/system-calls.ts';
 import type { ReplicaService } from '../replicas/replica-service.ts';
 import type { ProducerIdManager } from '../metadata/producer-id-manager.ts';
 import type { TransactionCoordinator } from '../transactions/transaction-coordinator.ts';
-
-export interface AdvertisedListener {
-  readonly name: string;
-  readonly host: string;
-  readonly port: number;
-}
 
 export interface BrokerServices {
   readonly config: BrokerConfig;
