@@ -1,6 +1,7 @@
 /** Validates what the user asks for, from the command line, a file or the console. */
 import { CommandError } from '@seatlog/local-stack';
 import {
+  editDistance,
   InputError,
   parseChoice,
   parseInteger,
@@ -180,17 +181,4 @@ export function unknownName(what: string, name: string, known: readonly string[]
   const isSimilar = editDistance(start, nearest) <= Math.max(start.length, nearest.length) / 2;
   const hint = isSimilar ? `Did you mean ${nearest}?` : `Available ${what}s: ${known.join(', ')}.`;
   return new CommandError(`Unknown ${what} ${start}. ${hint}`);
-}
-
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (let row = 0; row < from.length; row += 1) {
-    const current = [row + 1];
-    for (let column = 0; column < to.length; column += 1) {
-      const replace = (previous[column] ?? 0) + (from[row] === to[column] ? 0 : 1);
-      current.push(Math.min(replace, (previous[column + 1] ?? 0) + 1, (current[column] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[to.length] ?? 0;
 }

@@ -8,6 +8,7 @@ export {
   parseUrl,
 } from './text/addresses.ts';
 export { decodeCharacters, decodeText, decodeWindows1252, detectEncoding } from './text/decode-text.ts';
+export { editDistance } from './text/edit-distance.ts';
 export { FileContentError, InputError, inputAt, quoted } from './text/input-error.ts';
 export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';
