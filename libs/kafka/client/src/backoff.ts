@@ -1,4 +1,5 @@
 /** Exponential backoff: doubles from `initialMs` up to `maxMs`, with ±20 % jitter. */
+import { backoffMs } from '@seatlog/runtime';
 import type { Ports } from './ports.ts';
 import { aborted, type TimeLimit } from './time-limit.ts';
 
@@ -13,9 +14,8 @@ const JITTER = 0.2;
  * Returns the pause before the next attempt in milliseconds. `failures` is the number of consecutive failures, from 1;
  * `fraction` is a random number in [0, 1).
  */
-export function backoffMs(limits: BackoffLimits, failures: number, fraction: number): number {
-  const doublings = Math.min(Math.max(failures, 1) - 1, 30);
-  const baseMs = Math.min(limits.initialMs * 2 ** doublings, limits.maxMs);
+export function retryPauseMs(limits: BackoffLimits, failures: number, fraction: number): number {
+  const baseMs = backoffMs(Math.max(failures, 1) - 1, limits.initialMs, limits.maxMs);
   return Math.round(baseMs * (1 - JITTER + 2 * JITTER * fraction));
 }
 
@@ -28,7 +28,7 @@ export async function backOff(
   failures: number,
   { deadline, signal }: TimeLimit,
 ): Promise<boolean> {
-  const pause = backoffMs(retryBackoff, failures, ports.random.fraction());
+  const pause = retryPauseMs(retryBackoff, failures, ports.random.fraction());
   if (ports.clock.monotonic() + pause > deadline) return false;
   await new Promise<void>((resolve) => void ports.timers.schedule(pause, resolve));
   if (signal?.aborted === true) throw aborted(signal);

@@ -21,6 +21,8 @@ export interface RetryPolicy {
 
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 5000;
+/** Keeps the factor finite, because 0 times Infinity is not a number. */
+const MAX_DOUBLINGS = 30;
 
 export async function retry<T>(action: () => Promise<T>, policy: RetryPolicy): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
@@ -38,7 +40,7 @@ export async function retry<T>(action: () => Promise<T>, policy: RetryPolicy): P
 
 /** The pause after a failure. It is `firstMs` after the first one, and doubles with each earlier one up to `maxMs`. */
 export function backoffMs(earlierFailures: number, firstMs: number, maxMs: number): number {
-  return Math.min(firstMs * 2 ** earlierFailures, maxMs);
+  return Math.min(firstMs * 2 ** Math.min(earlierFailures, MAX_DOUBLINGS), maxMs);
 }
 
 /** Half of the backoff is random, so that several workers do not retry at the same time. */

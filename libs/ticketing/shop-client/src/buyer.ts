@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Journal, ReservationOutcome } from '@seatlog/audit';
+import { backoffMs } from '@seatlog/runtime';
 import type { BookingApi, ReservationRequest } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
 import { retryTransient } from './wait-for-turn.ts';
@@ -112,7 +113,7 @@ export class Buyer {
       this.#record(request, result);
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
-      if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? backOffMs(attempt, response))))
+      if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? retryPauseMs(attempt, response))))
         return result;
     }
   }
@@ -124,7 +125,7 @@ export class Buyer {
     for (let attempt = 0; ; attempt += 1) {
       const response = await this.api.status(order.statusUrl);
       if (response.status === 200) status = textOf(response, 'status') ?? status;
-      if (isDone(status) || !(await pause(backOffMs(attempt, response)))) break;
+      if (isDone(status) || !(await pause(retryPauseMs(attempt, response)))) break;
     }
     if (status === 'CONFIRMED') this.#options.confirmMs?.record(performance.now() - order.acceptedAt);
     const { userId, eventId, idempotencyKey } = order.request;
@@ -150,7 +151,7 @@ export class Buyer {
       const entry = { at: Date.now(), userId, eventId, idempotencyKey, orderId: order.orderId };
       this.#journal?.write({ ...entry, request: 'cancel', accepted });
       const isFinal = response.status !== null && response.status < 500 && response.status !== 429;
-      if (isFinal || !(await pause(backOffMs(attempt, response)))) return accepted;
+      if (isFinal || !(await pause(retryPauseMs(attempt, response)))) return accepted;
     }
   }
 
@@ -184,7 +185,7 @@ export async function createSession(api: BookingApi): Promise<string> {
     const session = response.status === 201 ? textOf(response, 'session') : undefined;
     if (session !== undefined) return session;
     if (performance.now() > end) throw new Error(`Cannot create a session: ${JSON.stringify(response)}`);
-    await sleep(backOffMs(attempt, response));
+    await sleep(retryPauseMs(attempt, response));
   }
 }
 
@@ -261,7 +262,8 @@ function textOf(response: ApiResponse, field: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-function backOffMs(attempt: number, response: ApiResponse | NoResponse): number {
+function retryPauseMs(attempt: number, response: ApiResponse | NoResponse): number {
   const requestedMs = response.status === null ? null : (response.body['nextPollMs'] ?? response.retryAfterMs);
-  return Math.min(typeof requestedMs === 'number' ? requestedMs : MIN_BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS);
+  if (typeof requestedMs === 'number') return Math.min(requestedMs, MAX_BACKOFF_MS);
+  return backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS);
 }

@@ -9,7 +9,7 @@
  * If the active controller runs in this process, requests bypass the network.
  */
 import { type Api, ErrorCode } from '@seatlog/kafka-protocol';
-import type { Cancel, Clock, Timers } from '@seatlog/runtime';
+import { backoffMs, type Cancel, type Clock, type Timers } from '@seatlog/runtime';
 import type { Logger } from '../logger.ts';
 import type { PeerChannel, PeerOutcome } from '../network/peer-channel.ts';
 import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
@@ -144,9 +144,9 @@ export class ControllerChannel implements ControllerRequests {
 
   #retryLater(request: PendingControllerRequest, remaining: number): void {
     if (remaining <= 0) return this.#abort(request, request.lastReason);
-    const backoffMs = Math.min(INITIAL_BACKOFF_MS * 2 ** request.attempts, MAX_BACKOFF_MS, remaining);
+    const pauseMs = backoffMs(request.attempts, INITIAL_BACKOFF_MS, Math.min(MAX_BACKOFF_MS, remaining));
     request.attempts += 1;
-    request.cancelBackoff = this.#options.timers.schedule(backoffMs, () => this.#attempt(request));
+    request.cancelBackoff = this.#options.timers.schedule(pauseMs, () => this.#attempt(request));
   }
 
   /** Resends all requests to the new controller, including those in flight to the previous one. */

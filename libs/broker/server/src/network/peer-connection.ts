@@ -21,7 +21,7 @@ import {
   type SaslClient,
   type SaslTransport,
 } from '@seatlog/kafka-protocol';
-import type { ByteStream, Cancel, ConnectingReceiver } from '@seatlog/runtime';
+import { backoffMs, type ByteStream, type Cancel, type ConnectingReceiver } from '@seatlog/runtime';
 import type { Peer, PeerChannelLimits, PeerChannelOptions, PeerOutcome } from './peer-channel.ts';
 
 const READ_BYTES = 65_536;
@@ -205,8 +205,8 @@ export class PeerConnection {
     this.#lastFailure = failure.reason;
     this.#resetState();
     const { reconnectBackoffMs, reconnectBackoffMaxMs } = this.#limits;
-    const backoffMs = Math.min(reconnectBackoffMaxMs, reconnectBackoffMs * 2 ** (this.#failedAttempts - 1));
-    const cancel = this.#options.timers.schedule(backoffMs, () => this.#onBackoffElapsed());
+    const pauseMs = backoffMs(this.#failedAttempts - 1, reconnectBackoffMs, reconnectBackoffMaxMs);
+    const cancel = this.#options.timers.schedule(pauseMs, () => this.#onBackoffElapsed());
     this.#state = { type: 'backing-off', cancel };
     this.#failAll(failure);
   }

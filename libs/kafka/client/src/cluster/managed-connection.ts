@@ -3,7 +3,7 @@
  * backoff. A connection that has been idle for almost as long as brokers allow is replaced before use, because the
  * broker may be closing it at that moment.
  */
-import { backoffMs } from '../backoff.ts';
+import { retryPauseMs } from '../backoff.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import { BrokerConnection, type ConnectionSettings } from '../network/broker-connection.ts';
 import type { Cancel } from '../ports.ts';
@@ -114,7 +114,7 @@ export class ManagedConnection {
           this.#failures += 1;
           this.#probesSasl = connection.mayRequireSasl || error.code === 'SECURITY_PROTOCOL_MISMATCH';
           const { clock, random } = this.#settings.ports;
-          this.#nextAttemptAt = clock.monotonic() + backoffMs(RECONNECT_BACKOFF, this.#failures, random.fraction());
+          this.#nextAttemptAt = clock.monotonic() + retryPauseMs(RECONNECT_BACKOFF, this.#failures, random.fraction());
           this.#connection = null;
           reject(error);
           this.#listener?.closed(error);

@@ -3,7 +3,7 @@
  * until one succeeds. `request()` returns immediately; listeners are notified after each success and each failure.
  */
 import { apis } from '@seatlog/kafka-protocol';
-import { backoffMs, type BackoffLimits } from '../backoff.ts';
+import { type BackoffLimits, retryPauseMs } from '../backoff.ts';
 import { publishRetry } from '../diagnostics.ts';
 import { asClientError, type KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
@@ -125,7 +125,7 @@ export class MetadataRefresher {
 
   #backOff(): Promise<void> {
     const { ports, retryBackoff } = this.#settings;
-    const pause = backoffMs(retryBackoff, this.#failures, ports.random.fraction());
+    const pause = retryPauseMs(retryBackoff, this.#failures, ports.random.fraction());
     const wait = this.#lastAttemptAt + pause - ports.clock.monotonic();
     if (wait <= 0) return Promise.resolve();
     return new Promise((resolve) => {

@@ -13,7 +13,7 @@
  * because it may only be behind the leader: an offset can be out of range there and valid at the leader.
  */
 import { apis, ErrorCode, errorByCode, type ResponseOf } from '@seatlog/kafka-protocol';
-import { backoffMs } from '../backoff.ts';
+import { retryPauseMs } from '../backoff.ts';
 import { brokerError } from '../broker-error.ts';
 import type { ManagedConnection } from '../cluster/managed-connection.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -385,7 +385,7 @@ export class Fetcher {
 
   #backOff(reader: PartitionReader, code: string): void {
     const { clientId, ports, retryBackoff } = this.#cluster.settings;
-    reader.nextFetchAt = this.#now() + backoffMs(retryBackoff, Math.max(this.#failures, 1), ports.random.fraction());
+    reader.nextFetchAt = this.#now() + retryPauseMs(retryBackoff, Math.max(this.#failures, 1), ports.random.fraction());
     publishRetry(clientId, 'fetch', code, this.#failures, reader);
   }
 

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
-import { backoffMs } from '../backoff.ts';
+import { retryPauseMs } from '../backoff.ts';
 import { brokerError } from '../broker-error.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { publishRetry, rebalanceChannel } from '../diagnostics.ts';
@@ -117,7 +117,7 @@ export abstract class MemberSession {
     const { clientId, ports, retryBackoff } = this.cluster.settings;
     publishRetry(clientId, 'group', code, failures);
     this.coordinator.markUnknown();
-    return backoffMs(retryBackoff, failures, ports.random.fraction());
+    return retryPauseMs(retryBackoff, failures, ports.random.fraction());
   }
 
   #armPollCheck(): void {

@@ -12,7 +12,7 @@ import { rejectUnknownOptions } from '../options.ts';
 import type { AnyTopic } from '../topics/topic.ts';
 import { RecordAccumulator, type TopicRoute } from './record-accumulator.ts';
 import { BlockedSends } from './blocked-sends.ts';
-import { backoffMs } from '../backoff.ts';
+import { retryPauseMs } from '../backoff.ts';
 import { BatchSend, type RecordAppender } from './batch-send.ts';
 import { BatchPromise, CallbackDelivery, SingleDelivery, type Delivery } from './deliveries.ts';
 import { producerClosed } from './delivery-errors.ts';
@@ -85,7 +85,7 @@ export class KafkaProducer extends ProducerAliases implements Producer {
         idempotent: settings.enableIdempotence,
         transactional: settings.transactionalId !== null,
         retries: settings.retries,
-        retryBackoffMs: (attempts) => backoffMs(retryBackoff, attempts, ports.random.fraction()),
+        retryBackoffMs: (attempts) => retryPauseMs(retryBackoff, attempts, ports.random.fraction()),
       },
       () => ports.random.fraction(),
     );

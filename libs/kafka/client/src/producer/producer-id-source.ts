@@ -3,7 +3,7 @@
  * the current id are exhausted. Transient errors are retried; other errors are reported once per request.
  */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
-import { backoffMs } from '../backoff.ts';
+import { retryPauseMs } from '../backoff.ts';
 import { brokerError } from '../broker-error.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { publishRetry } from '../diagnostics.ts';
@@ -82,7 +82,7 @@ export class ProducerIdSource {
       this.#onChange(permanentFailure(error));
       return;
     }
-    const pause = backoffMs(retryBackoff, this.#failures, ports.random.fraction());
+    const pause = retryPauseMs(retryBackoff, this.#failures, ports.random.fraction());
     this.#cancelBackoff = ports.timers.schedule(pause, () => void this.#requestId());
   }
 }
