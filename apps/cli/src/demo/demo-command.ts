@@ -82,7 +82,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');
       const restore = restoreOf(context, flags);
       const simulated = await simulatedOf(flags);
-      const ownEvents = flags.event && (await import('../sale/run-events.ts')).readFiles(context, flags.event);
+      const ownEvents = flags.event && (await import('../events/run-events.ts')).readFiles(context, flags.event);
       context.failureCode = 1;
       const { signal } = context.terminal;
       if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);
