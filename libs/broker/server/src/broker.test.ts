@@ -1,8 +1,9 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { until } from '@seatlog/local-stack';
 import { MemoryFileSystem } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { fetchRequest, valuesIn } from './testing/requests.ts';
-import { batchOf, startTestBroker, type TestBroker, until } from './testing/test-broker.ts';
+import { batchOf, startTestBroker, type TestBroker } from './testing/test-broker.ts';
 
 const append = (broker: TestBroker, topic: string, value: string) =>
   broker.produce(topic, batchOf({ values: [value] }));
@@ -118,7 +119,7 @@ describe('a stopping broker', () => {
     await broker.createTopic('stopping');
     const client = await broker.connect();
     const response = client.request(apis.fetch, 11, fetchRequest('stopping', {}, { maxWaitMs: 60_000 }));
-    await until(() => partitionOf(broker, 'stopping')?.delayedFetches.count === 1, 'the fetch waits');
+    await until('the fetch waits', () => partitionOf(broker, 'stopping')?.delayedFetches.count === 1);
     await broker.broker.stop();
     expect((await response).responses[0]?.partitions[0]?.errorCode).toBe(0);
     await client.closed();

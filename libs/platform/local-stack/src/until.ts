@@ -7,8 +7,8 @@ const DEFAULT_INTERVAL_MS = 20;
 export interface UntilOptions {
   /** Default 120 s. */
   readonly timeoutMs?: number;
-  /** Time between two polls. Default 20 ms. */
-  readonly intervalMs?: number;
+  /** Time between two polls, which can depend on the time waited so far. Default 20 ms. */
+  readonly intervalMs?: number | ((waitedMs: number) => number);
   /** If it aborts, the call rejects with its reason. */
   readonly signal?: AbortSignal;
   /** Returns a reason if the condition can no longer become true, otherwise null. */
@@ -27,7 +27,7 @@ export async function until<T>(
   options: UntilOptions = {},
 ): Promise<Exclude<T, null | undefined | false>> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS, intervalMs = DEFAULT_INTERVAL_MS, signal, abortReason } = options;
-  const deadline = performance.now() + timeoutMs;
+  const started = performance.now();
   for (;;) {
     signal?.throwIfAborted();
     let failure = '';
@@ -39,13 +39,13 @@ export async function until<T>(
     } catch (error) {
       failure = `: ${String(error)}`;
     }
-    const reason =
-      abortReason?.() ?? (performance.now() > deadline ? `timed out after ${timeoutMs} ms${failure}` : null);
+    const waitedMs = performance.now() - started;
+    const reason = abortReason?.() ?? (waitedMs > timeoutMs ? `timed out after ${timeoutMs} ms${failure}` : null);
     if (reason !== null) {
       const state = options.describeState === undefined ? '' : `\n${options.describeState()}`;
       throw new Error(`Condition not met: ${description} (${reason})${state}`);
     }
-    await sleep(intervalMs);
+    await sleep(typeof intervalMs === 'number' ? intervalMs : intervalMs(waitedMs));
   }
 }
 

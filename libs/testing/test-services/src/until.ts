@@ -1,3 +1,5 @@
+import { until as pollUntil } from '@seatlog/local-stack';
+
 const MIN_PAUSE_MS = 10;
 const MAX_PAUSE_MS = 100;
 
@@ -6,10 +8,10 @@ const MAX_PAUSE_MS = 100;
  * conditions query a database, which takes CPU time from the other tests.
  */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  const started = performance.now();
-  while (!(await holds())) {
-    const waitedMs = performance.now() - started;
-    if (waitedMs > 60_000) throw new Error('condition not met within 60 s');
-    await new Promise((resolve) => setTimeout(resolve, Math.min(MIN_PAUSE_MS + waitedMs / 10, MAX_PAUSE_MS)));
-  }
+  const failure = new AbortController();
+  await pollUntil(String(holds), () => Promise.try(holds).catch((error: unknown) => failure.abort(error)), {
+    timeoutMs: 60_000,
+    intervalMs: (waitedMs) => Math.min(MIN_PAUSE_MS + waitedMs / 10, MAX_PAUSE_MS),
+    signal: failure.signal,
+  });
 }

@@ -1,8 +1,9 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { until } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type ProduceOptions, produceRequest } from '../testing/requests.ts';
-import { batchOf, startTestBroker, until } from '../testing/test-broker.ts';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 
 const broker = fixtureOfSuite(startTestBroker);
@@ -139,6 +140,6 @@ it('counts incoming requests, records and bytes', async () => {
   const before = { ...metrics };
   const batch = batchOf({ values: ['a', 'b', 'c'] });
   await produce('counted', batch);
-  await until(() => metrics.messagesIn === before.messagesIn + 3, 'three records are counted');
+  await until('three records are counted', () => metrics.messagesIn === before.messagesIn + 3);
   expect(metrics.bytesIn).toBe(before.bytesIn + batch.length);
 });

@@ -1,8 +1,9 @@
 import { apis, batchBaseOffset, batchesIn, ErrorCode, ZERO_UUID } from '@seatlog/kafka-protocol';
+import { until } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Fetched, type FetchPosition, type FetchRequest, fetchRequest, valuesIn } from '../testing/requests.ts';
-import { batchOf, startTestBroker, until } from '../testing/test-broker.ts';
+import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 import type { WireClient } from '../testing/wire-client.ts';
 
 const broker = fixtureOfSuite(() => startTestBroker({ settings: { 'fetch.max.bytes': '2000000' } }));
@@ -112,7 +113,7 @@ describe('a delayed Fetch', () => {
   it('completes on the append that it waits for, long before its deadline', async () => {
     await broker.createTopic('woken');
     const partitionResult = fetch('woken', {}, { maxWaitMs: 60_000 });
-    await until(() => waiting('woken') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('woken') === 1);
     await broker.append('woken', batchOf({ values: ['a'] }));
     expect(valuesIn((await partitionResult).records)).toEqual(['a']);
     expect(waiting('woken')).toBe(0);
@@ -122,7 +123,7 @@ describe('a delayed Fetch', () => {
     await broker.createTopic('together', {}, 2);
     const [reader, writer] = [await broker.connect(), await broker.connect()];
     const response = reader.request(apis.fetch, 11, fetchOfMany('together', [{}, {}], { maxWaitMs: 60_000 }));
-    await until(() => waiting('together') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('together') === 1);
     const partitionData = ['a', 'b'].map((value, index) => ({ index, records: batchOf({ values: [value] }) }));
     await writer.request(apis.produce, 9, {
       acks: 1,
@@ -135,7 +136,7 @@ describe('a delayed Fetch', () => {
   it('waits until it has minBytes', async () => {
     await broker.createTopic('gathering');
     const partitionResult = fetch('gathering', {}, { maxWaitMs: 60_000, minBytes: 2500 });
-    await until(() => waiting('gathering') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('gathering') === 1);
     for (let index = 0; index < 2; index += 1) {
       await broker.append('gathering', batchOf({ values: ['z'.repeat(1000)] }));
       expect(waiting('gathering')).toBe(1);
@@ -171,7 +172,7 @@ describe('a delayed Fetch', () => {
   it('R29: completes when its topic is deleted', async () => {
     await broker.createTopic('deleted');
     const partitionResult = fetch('deleted', {}, { maxWaitMs: 60_000 });
-    await until(() => waiting('deleted') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('deleted') === 1);
     const other = await broker.connect();
     await other.request(apis.deleteTopics, 5, { topicNames: ['deleted'], timeoutMs: 5000 });
     expect((await partitionResult).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -181,16 +182,16 @@ describe('a delayed Fetch', () => {
     await broker.createTopic('gone');
     // The fetch must not reach its deadline while the test waits.
     client.send(apis.fetch, 11, fetchRequest('gone', {}, { maxWaitMs: 3_600_000 }));
-    await until(() => waiting('gone') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('gone') === 1);
     client.socket.destroy();
-    await until(() => waiting('gone') === 0, 'no fetch is waiting');
+    await until('no fetch is waiting', () => waiting('gone') === 0);
     expect(waiting('gone')).toBe(0);
   });
 
   it('delays later requests of its connection, and no others', async () => {
     await broker.createTopic('holding');
     const delayed = fetch('holding', {}, { maxWaitMs: 60_000 });
-    await until(() => waiting('holding') === 1, 'the fetch waits');
+    await until('the fetch waits', () => waiting('holding') === 1);
     let hasResponse = false;
     const behind = client.request(apis.apiVersions, 0, {}).then(() => {
       hasResponse = true;
@@ -219,7 +220,7 @@ it('F47: limits the unsent responses of all sockets together, and every fetch st
     pausedClient.socket.pause();
     for (let ask = 0; ask < requestsPerClient; ask += 1) pausedClient.send(apis.fetch, 11, wanted);
   }
-  await until(() => small.broker.services.unsentBytes() >= 3_000_000, 'the limit is reached');
+  await until('the limit is reached', () => small.broker.services.unsentBytes() >= 3_000_000);
   const partitionResult = await client.request(apis.fetch, 11, wanted);
   expect(offsetsIn(partitionResult.responses[0]?.partitions[0]?.records ?? null)).toEqual([0]);
   // All clients together request 18 MB per round.

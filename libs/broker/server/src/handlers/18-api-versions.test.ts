@@ -1,8 +1,9 @@
 import { connect } from 'node:net';
 import { apis, decodeResponse, ErrorCode } from '@seatlog/kafka-protocol';
+import { until } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { describe, expect, it } from 'vitest';
-import { startTestBroker, until } from '../testing/test-broker.ts';
+import { startTestBroker } from '../testing/test-broker.ts';
 import { handlerTable } from './index.ts';
 
 const broker = fixtureOfSuite(startTestBroker);
@@ -65,6 +66,6 @@ describe('ApiVersions', () => {
     socket.on('error', () => {});
     socket.write(bytes);
     socket.resume();
-    await until(() => socket.closed, 'the connection closes');
+    await until('the connection closes', () => socket.closed);
   });
 });

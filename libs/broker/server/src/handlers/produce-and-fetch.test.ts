@@ -1,8 +1,9 @@
 /** The memory of appended batches is reused. Unsent responses that reference it must not change. */
 import { apis, isBatchCrcValid, batchesIn } from '@seatlog/kafka-protocol';
+import { until } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { fetchRequest, produceRequest, valuesIn } from '../testing/requests.ts';
-import { batchOf, startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
+import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
 
 const VALUE_BYTES = 64 * 1024;
 /** More bytes of a response than sockets buffer. */
@@ -32,7 +33,7 @@ it('an unsent response stays intact when its memory would otherwise be reused', 
   const slow = await broker.connect();
   slow.socket.pause();
   const response = slow.request(apis.fetch, 11, fetchRequest('busy', { partitionMaxBytes: 50_000_000 }));
-  await until(() => broker.broker.services.unsentBytes() > 1_000_000, 'a large part of the response is unsent');
+  await until('a large part of the response is unsent', () => broker.broker.services.unsentBytes() > 1_000_000);
   await write(broker, BATCHES_IN_RESPONSE, BATCHES_AFTERWARDS);
   expect(broker.broker.services.unsentBytes()).toBeGreaterThan(1_000_000);
   slow.socket.resume();

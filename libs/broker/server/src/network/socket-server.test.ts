@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { until } from '@seatlog/local-stack';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type LogFields, type Logger, silentLogger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
-import { until } from '../testing/test-broker.ts';
 import type { RequestProcessor } from './connection.ts';
 import type { Exchange } from './exchange.ts';
 import { nodeNetwork, nodeNetworkByEvents } from './node-network.ts';
@@ -96,7 +96,7 @@ function collectIds(socket: Socket): number[] {
 /** A client that is still sending sees either an end or a reset of its connection. */
 async function closed(socket: Socket): Promise<void> {
   socket.resume();
-  await until(() => socket.closed, 'the connection closes');
+  await until('the connection closes', () => socket.closed);
 }
 
 describe.each([
@@ -135,9 +135,9 @@ describe.each([
     const socket = await open();
     const ids = collectIds(socket);
     socket.write(Buffer.concat([1, 2, 3].map((id) => request(PIPELINED, id))));
-    await until(() => processor.begun.length === 3, 'all pipelined requests begin');
+    await until('all pipelined requests begin', () => processor.begun.length === 3);
     for (const exchange of [...processor.begun].reverse()) exchange.respond([responseTo(exchange)]);
-    await until(() => ids.length === 3, 'three responses');
+    await until('three responses', () => ids.length === 3);
     expect(ids).toEqual([1, 2, 3]);
   });
 
@@ -148,7 +148,7 @@ describe.each([
     const sent = [request(PIPELINED, 1), request(PIPELINED, 2), request(PLAIN, 3), request(PIPELINED, 4)];
     socket.write(Buffer.concat(sent));
     const respondTo = async (id: number, begunSoFar: number): Promise<void> => {
-      await until(() => processor.begun.some((exchange) => idOf(exchange) === id), `request ${id} begins`);
+      await until(`request ${id} begins`, () => processor.begun.some((exchange) => idOf(exchange) === id));
       expect(processor.begun.length).toBe(begunSoFar);
       const exchange = processor.begun.find((candidate) => idOf(candidate) === id);
       exchange?.respond([responseTo(exchange)]);
@@ -157,7 +157,7 @@ describe.each([
     await respondTo(2, 2);
     await respondTo(3, 3);
     await respondTo(4, 4);
-    await until(() => ids.length === 4, 'four responses');
+    await until('four responses', () => ids.length === 4);
     expect(ids).toEqual([1, 2, 3, 4]);
   });
 
@@ -167,12 +167,12 @@ describe.each([
     const big = request(PLAIN, 9, 5_000_000);
     big.fill(7, 9);
     socket.write(Buffer.concat([big, request(PLAIN, 10)]));
-    await until(() => processor.begun.length === 1, 'the request begins');
+    await until('the request begins', () => processor.begun.length === 1);
     const [exchange] = processor.begun;
     expect(exchange?.frame.bytes.length).toBe(5_000_005);
     expect(exchange?.frame.bytes.subarray(5).every((byte) => byte === 7)).toBe(true);
     exchange?.respond(null);
-    await until(() => processor.begun.length === 2, 'the one after it begins');
+    await until('the one after it begins', () => processor.begun.length === 2);
   });
 
   it.each([
@@ -210,10 +210,10 @@ describe.each([
     while (sockets.length < 1000) sockets.push(...(await Promise.all(Array.from({ length: 20 }, open))));
     // Announces 50 MB and sends 20 bytes.
     for (const socket of sockets) socket.write(Buffer.concat([Buffer.from([3, 0, 0, 0]), Buffer.alloc(20)]));
-    await until(() => server.connectionCount === sockets.length, 'all are accepted');
+    await until('all are accepted', () => server.connectionCount === sockets.length);
     const probe = await open();
     probe.write(request(PLAIN, 1));
-    await until(() => processor.begun.length === 1, 'another client is served');
+    await until('another client is served', () => processor.begun.length === 1);
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16_000_000);
   });
 
@@ -222,7 +222,7 @@ describe.each([
     const { server, processor, open } = await start({ maxIdleMs: 1000 });
     const delayed = await open();
     delayed.write(request(PLAIN, 1));
-    await until(() => processor.begun.length === 1, 'the request begins');
+    await until('the request begins', () => processor.begun.length === 1);
     const idle = await open();
     await closed(idle);
     expect(server.connectionCount).toBe(1);
@@ -244,10 +244,10 @@ describe.each([
     const other = await open();
     const ids = collectIds(other);
     other.write(request(PLAIN, 5));
-    await until(() => ids.length === 1, 'the other client has a response');
-    await until(() => server.limits.maxUnsentBytes / response.length < responded, 'the limit is reached');
+    await until('the other client has a response', () => ids.length === 1);
+    await until('the limit is reached', () => server.limits.maxUnsentBytes / response.length < responded);
     other.write(request(PLAIN, 6));
-    await until(() => ids.length === 2, 'the other client has another response');
+    await until('the other client has another response', () => ids.length === 2);
     // The kernel buffers some responses. The others are limited by the limit plus one response. The client requested
     // 40,000.
     expect(responded).toBeLessThan(1000);
@@ -259,11 +259,11 @@ describe.each([
     const ids = collectIds(socket);
     const count = 50_000;
     for (let id = 0; id < count; id += 1) socket.write(request(PLAIN, id));
-    await until(() => processor.begun.length === 1, 'the first begins');
+    await until('the first begins', () => processor.begun.length === 1);
     const [first] = processor.begun;
     processor.immediateResponse = (exchange) => [responseTo(exchange)];
     first?.respond([responseTo(first)]);
-    await until(() => ids.length === count, 'all have a response');
+    await until('all have a response', () => ids.length === count);
     expect(ids.every((id, index) => id === index)).toBe(true);
   });
 
@@ -273,19 +273,19 @@ describe.each([
     const ids = collectIds(socket);
     const sent = [request(PIPELINED, 1, 5000), ...[2, 3, 4, 5, 6].map((id) => request(PIPELINED, id, 1000))];
     socket.write(Buffer.concat(sent));
-    await until(() => processor.begun.length === 1, 'the first begins');
+    await until('the first begins', () => processor.begun.length === 1);
     const respond = (index: number): void => {
       const exchange = processor.begun[index];
       exchange?.respond([responseTo(exchange)]);
     };
     respond(0);
-    await until(() => processor.begun.length === 3, 'two more fit into the limit');
+    await until('two more fit into the limit', () => processor.begun.length === 3);
     for (const index of [1, 2, 3, 4, 5]) {
       respond(index);
       const begun = Math.min(index + 3, sent.length);
-      await until(() => processor.begun.length === begun, `one more begins after response ${index}`);
+      await until(`one more begins after response ${index}`, () => processor.begun.length === begun);
     }
-    await until(() => ids.length === 6, 'all have a response');
+    await until('all have a response', () => ids.length === 6);
     expect(ids).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
@@ -297,9 +297,9 @@ describe.each([
     await closed(third);
     expect(server.connectionCount).toBe(2);
     first.destroy();
-    await until(() => server.connectionCount === 1, 'the first is closed');
+    await until('the first is closed', () => server.connectionCount === 1);
     await open();
-    await until(() => server.connectionCount === 2, 'another is accepted');
+    await until('another is accepted', () => server.connectionCount === 2);
   });
 
   it('lets early connections wait until it serves, and then serves them', async () => {
@@ -307,20 +307,20 @@ describe.each([
     (await open()).write(request(PLAIN, 1));
     expect(processor.begun).toEqual([]);
     server.serve();
-    await until(() => processor.begun.length === 1, 'the request begins');
+    await until('the request begins', () => processor.begun.length === 1);
   });
 
   it('notifies a delayed request of its lost connection', async () => {
     const { processor, open } = await start();
     const socket = await open();
     socket.write(request(PLAIN, 1));
-    await until(() => processor.begun.length === 1, 'the request begins');
+    await until('the request begins', () => processor.begun.length === 1);
     let notifications = 0;
     processor.begun[0]?.onDisconnect(() => {
       notifications += 1;
     });
     socket.destroy();
-    await until(() => notifications === 1, 'the handler is notified');
+    await until('the handler is notified', () => notifications === 1);
     processor.begun[0]?.respond([Buffer.alloc(1)]);
     expect(notifications).toBe(1);
   });
@@ -330,7 +330,7 @@ describe.each([
     const socket = await open();
     const ids = collectIds(socket);
     socket.write(Buffer.concat([request(PLAIN, 1), request(PLAIN, 2)]));
-    await until(() => processor.begun.length === 1, 'the request begins');
+    await until('the request begins', () => processor.begun.length === 1);
     let drained = false;
     server.stopAccepting();
     server.drain(DEADLINE_MS, () => {
@@ -339,7 +339,7 @@ describe.each([
     const [exchange] = processor.begun;
     exchange?.respond(exchange === undefined ? null : [responseTo(exchange)]);
     await closed(socket);
-    await until(() => drained, 'the server reports it');
+    await until('the server reports it', () => drained);
     expect(ids).toEqual([1]);
     expect(processor.begun.length).toBe(1);
   });

@@ -1,7 +1,8 @@
 /** Brokers that return with fewer records than before (F24, F25) never hide the loss. */
+import { until } from '@seatlog/local-stack';
 import type { MemoryFileSystem } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { batchOf, startTestBroker, type TestBroker, until } from '../testing/test-broker.ts';
+import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
 
 const LOG_FILE = '/logs/seats-0/00000000000000000000.log';
 const PART_OF_THE_LOG_BYTES = 100;
@@ -28,7 +29,7 @@ async function expectRecovering(broker: TestBroker): Promise<void> {
       partitions: [expect.objectContaining({ partition: 'seats-0' })],
     }),
   );
-  await until(() => seatsOf(broker)?.leaderRecoveryState === 0, 'the recovery is confirmed');
+  await until('the recovery is confirmed', () => seatsOf(broker)?.leaderRecoveryState === 0);
   expect(seatsOf(broker)?.isr).toEqual([1]);
 }
 

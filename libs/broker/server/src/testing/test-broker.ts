@@ -121,14 +121,3 @@ export function batchOf(options: BatchOptions): Uint8Array {
   });
   return Uint8Array.from(writer.build(seal));
 }
-
-/** Waits until `condition` is true; fails at the deadline. */
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  const started = performance.now();
-  while (!condition()) {
-    const waitedMs = performance.now() - started;
-    if (waitedMs > DEADLINE_MS) throw new Error(`Timed out after ${DEADLINE_MS} ms waiting until ${what}`);
-    // Checking in every turn of the event loop keeps a core busy, so only short waits do that.
-    await new Promise((resolve) => (waitedMs < 10 ? setImmediate(resolve) : setTimeout(resolve, 2)));
-  }
-}
