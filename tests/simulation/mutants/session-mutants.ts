@@ -56,7 +56,7 @@ const mutants: readonly Mutant[] = [
   {
     id: 'seek-unknown-to-session',
     rule: 'R31: a seek changes the position in the session',
-    file: 'libs/kafka/client/src/consumer/partition-reader.ts',
+    file: 'libs/kafka/client/src/consumer/fetching/partition-reader.ts',
     find: 'this.channel?.release(this);',
     replace: '',
   },

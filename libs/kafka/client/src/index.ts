@@ -11,7 +11,7 @@
 export { createClient, type KafkaClient } from './client.ts';
 export type { ClientOptions } from './client-options.ts';
 export * from './topics.ts';
-export { batchesUntil, type CatchUpOptions, type EndOffset, whenCaughtUp } from './consumer/catching-up.ts';
+export { batchesUntil, type CatchUpOptions, type EndOffset, whenCaughtUp } from './consumer/loop/catching-up.ts';
 export { isTransientCommitError } from './consumer/consumer-errors.ts';
 export {
   AdminError,

@@ -1,9 +1,9 @@
 import { apis, CONSUMER_PROTOCOL_TYPE, ErrorCode, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { failure, retryEach, type ItemOutcome } from '../cluster/item-retries.ts';
-import { Coordinator } from '../consumer/coordinator.ts';
-import { GroupOffsets } from '../consumer/group-offsets.ts';
-import { decodePartitions } from '../consumer/group-requests.ts';
+import { Coordinator } from '../consumer/group/coordinator.ts';
+import { GroupOffsets } from '../consumer/group/group-offsets.ts';
+import { decodePartitions } from '../consumer/group/group-requests.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../consumer/types.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import { timeLimitOf } from '../options.ts';

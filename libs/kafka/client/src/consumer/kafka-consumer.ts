@@ -7,9 +7,9 @@ import type { AnyTopic } from '../topics/topic.ts';
 import { rejectUnknownOptions } from '../options.ts';
 import type { Timers } from '../ports.ts';
 import { within } from '../time-limit.ts';
-import { BatchLoop } from './batch-loop.ts';
+import { BatchLoop } from './loop/batch-loop.ts';
 import { type CallerContext, isCalledBy, newCallerContext, ResultInContext, runAsCallback } from './caller-context.ts';
-import { Committer } from './committer.ts';
+import { Committer } from './commits/committer.ts';
 import {
   consumerClosed,
   invalidArgument,
@@ -20,21 +20,21 @@ import {
   topicRecreated,
 } from './consumer-errors.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
-import { ConsumerProtocolSession } from './consumer-protocol-session.ts';
-import { Coordinator } from './coordinator.ts';
-import { isTopicRecreated } from './fetch-plan.ts';
-import { Fetcher } from './fetcher.ts';
-import { GroupSession } from './group-session.ts';
-import { runHandler } from './handler-run.ts';
-import { GroupOffsets, type OffsetsTransaction, type OffsetToCommit } from './group-offsets.ts';
-import { LoopBatch } from './loop-batch.ts';
-import type { MemberSession } from './member-session.ts';
-import { OffsetCommits } from './offset-commits.ts';
-import { OffsetFetcher } from './offset-fetcher.ts';
-import { PartitionReader, type StartPosition } from './partition-reader.ts';
-import { PolledOffsets } from './polled-offsets.ts';
-import { ProgressMonitor } from './progress-monitor.ts';
-import type { TakenBatch } from './taken-batch.ts';
+import { ConsumerProtocolSession } from './group/consumer-protocol-session.ts';
+import { Coordinator } from './group/coordinator.ts';
+import { isTopicRecreated } from './fetching/fetch-plan.ts';
+import { Fetcher } from './fetching/fetcher.ts';
+import { GroupSession } from './group/group-session.ts';
+import { runHandler } from './loop/handler-run.ts';
+import { GroupOffsets, type OffsetsTransaction, type OffsetToCommit } from './group/group-offsets.ts';
+import { LoopBatch } from './loop/loop-batch.ts';
+import type { MemberSession } from './group/member-session.ts';
+import { OffsetCommits } from './commits/offset-commits.ts';
+import { OffsetFetcher } from './fetching/offset-fetcher.ts';
+import { PartitionReader, type StartPosition } from './fetching/partition-reader.ts';
+import { PolledOffsets } from './commits/polled-offsets.ts';
+import { ProgressMonitor } from './loop/progress-monitor.ts';
+import type { TakenBatch } from './loop/taken-batch.ts';
 import type {
   BatchesOptions,
   ConsumedBatch,

@@ -1,5 +1,5 @@
 import { invalidArgument } from '../consumer/consumer-errors.ts';
-import type { OffsetToCommit } from '../consumer/group-offsets.ts';
+import type { OffsetToCommit } from '../consumer/group/group-offsets.ts';
 import { asKafkaConsumer, type KafkaConsumer } from '../consumer/kafka-consumer.ts';
 import type { TopicPartitionOffset } from '../consumer/types.ts';
 import { asClientError, BatchSendError, KafkaClientError } from '../errors.ts';

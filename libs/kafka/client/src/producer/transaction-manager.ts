@@ -8,8 +8,8 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { brokerError } from '../broker-error.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { Coordinator } from '../consumer/coordinator.ts';
-import type { OffsetsTransaction } from '../consumer/group-offsets.ts';
+import { Coordinator } from '../consumer/group/coordinator.ts';
+import type { OffsetsTransaction } from '../consumer/group/group-offsets.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import { producerClosed } from './delivery-errors.ts';
