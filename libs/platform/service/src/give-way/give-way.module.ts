@@ -1,6 +1,6 @@
 import type { DynamicModule, InjectionToken } from '@nestjs/common';
 import { systemClock } from '@seatlog/runtime';
-import { CONFIGURATION } from '../operations.module.ts';
+import { CONFIGURATION } from '../lifecycle/operations.module.ts';
 import { createCpuMeter } from './cpu-meter.ts';
 import { GiveWayPolicy, MAX_SAMPLE_AGE_MS } from './give-way-policy.ts';
 

@@ -1,6 +1,6 @@
 import { diag, DiagLogLevel } from '@opentelemetry/api';
 import { bareValue, withTimeout } from '@seatlog/runtime';
-import type { Logger } from '../logger.ts';
+import type { Logger } from '../logging/logger.ts';
 import { chooseSampler, hasServiceName } from './tracing-settings.ts';
 
 const STOP_TIMEOUT_MS = 1000;

@@ -1,5 +1,5 @@
 /** Prepares the OTEL_* variables for the SDK, which reads them itself. */
-import type { Logger } from '../logger.ts';
+import type { Logger } from '../logging/logger.ts';
 
 /** The SDK's default would record every order of a rush. The SDK also uses it for a value that it does not know. */
 const DEFAULT_SAMPLER = 'parentbased_always_off';

@@ -2,7 +2,7 @@ import { propagation, SpanStatusCode, trace } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { createLogger } from '../logger.ts';
+import { createLogger } from '../logging/logger.ts';
 import { traceRedisScript, traceStatement } from './database-spans.ts';
 import { traceConsumer, traceContextOf, traceSend } from './messaging-spans.ts';
 import { traceCall } from './spans.ts';

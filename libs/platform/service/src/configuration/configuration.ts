@@ -1,5 +1,5 @@
 import { bareValue } from '@seatlog/runtime';
-import { createLogger } from './logger.ts';
+import { createLogger } from '../logging/logger.ts';
 
 /**
  * Thrown if the environment of a process is invalid. The message says for each field what is expected, and contains no

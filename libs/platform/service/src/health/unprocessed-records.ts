@@ -3,7 +3,7 @@
  * record that it cannot decode. A reader with a database parks such a record, and every other one calls `decodeOrSkip`.
  */
 import { errorMessage } from '@seatlog/runtime';
-import { Counter } from './metrics.ts';
+import { Counter } from '../metrics/metrics.ts';
 
 /** A topic can have any number of such records, so each kind is logged at most this often. */
 const LOG_INTERVAL_MS = 10_000;

@@ -14,16 +14,16 @@ import {
 } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { fastify, type FastifyInstance, type FastifyReply } from 'fastify';
-import type { ServiceConfiguration } from './environment-fields.ts';
-import { type HealthReport, HealthRegistry } from './health-registry.ts';
-import type { Logger } from './logger.ts';
-import { addLabelledGauge, createMetrics, Registry } from './metrics.ts';
-import { metricsOfPeers } from './peer-metrics.ts';
-import { findPeers } from './peers.ts';
-import { parseBodies } from './request-body.ts';
+import type { ServiceConfiguration } from '../configuration/environment-fields.ts';
+import { type HealthReport, HealthRegistry } from '../health/health-registry.ts';
+import type { Logger } from '../logging/logger.ts';
+import { addLabelledGauge, createMetrics, Registry } from '../metrics/metrics.ts';
+import { metricsOfPeers } from '../metrics/peer-metrics.ts';
+import { findPeers } from '../http/peers.ts';
+import { parseBodies } from '../http/request-body.ts';
 import { Shutdown } from './shutdown.ts';
-import type { Tracing } from './tracing/start-tracing.ts';
-import { unprocessedRecords } from './unprocessed-records.ts';
+import type { Tracing } from '../tracing/start-tracing.ts';
+import { unprocessedRecords } from '../health/unprocessed-records.ts';
 
 /** Injection token of the configuration, as parsed by the schema of the service. */
 export const CONFIGURATION = Symbol('CONFIGURATION');

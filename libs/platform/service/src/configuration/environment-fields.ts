@@ -1,6 +1,6 @@
 /** Environment variables that several processes share. Each process spreads the ones it needs into its schema. */
 import { field } from './field-types.ts';
-import { type LogLevel, logLevels } from './logger.ts';
+import { type LogLevel, logLevels } from '../logging/logger.ts';
 
 export const clientFields = {
   BROKERS: field.addresses.describe('Addresses of the brokers as host:port, separated by commas.'),

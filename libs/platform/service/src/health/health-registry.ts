@@ -5,8 +5,8 @@
  * background work is stuck can still serve tickets and the door (T20).
  */
 import { errorMessage, withTimeout } from '@seatlog/runtime';
-import { BackgroundLoop } from './background-loop.ts';
-import { type ProgressSource, type Stall, STALL_MS, toReason } from './progress.ts';
+import { BackgroundLoop } from '../background-work/background-loop.ts';
+import { type ProgressSource, type Stall, STALL_MS, toReason } from '../background-work/progress.ts';
 import { placeOf, type RecordPlace } from './unprocessed-records.ts';
 
 type HealthCheck = () => void | Promise<void>;

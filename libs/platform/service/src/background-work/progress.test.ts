@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BackgroundLoop, type BackgroundTask } from './background-loop.ts';
 import { FailingItems } from './failing-items.ts';
-import { HealthRegistry } from './health-registry.ts';
+import { HealthRegistry } from '../health/health-registry.ts';
 import { Progress, toReason } from './progress.ts';
 
 let now = 0;

@@ -11,15 +11,15 @@ import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ignoreTypeOfServiceErrors, watchParent } from '@seatlog/runtime';
 import { shareLookupsInProcess } from '@seatlog/runtime/dns';
-import { ignoreAbortedRequests } from './aborted-requests.ts';
-import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from './configuration.ts';
-import type { ServiceConfiguration } from './environment-fields.ts';
-import { createLogger, type Logger } from './logger.ts';
-import { NestLogger } from './nest-logger.ts';
+import { ignoreAbortedRequests } from '../http/aborted-requests.ts';
+import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from '../configuration/configuration.ts';
+import type { ServiceConfiguration } from '../configuration/environment-fields.ts';
+import { createLogger, type Logger } from '../logging/logger.ts';
+import { NestLogger } from '../logging/nest-logger.ts';
 import { OperationsModule } from './operations.module.ts';
 import { Shutdown } from './shutdown.ts';
-import { traceRequest } from './tracing/http-spans.ts';
-import { startTracing } from './tracing/start-tracing.ts';
+import { traceRequest } from '../tracing/http-spans.ts';
+import { startTracing } from '../tracing/start-tracing.ts';
 
 export interface HttpOptions {
   readonly createAdapter: (shutdown: Shutdown) => FastifyAdapter;

@@ -2,7 +2,7 @@ import { fastify } from 'fastify';
 import { expect, it, onTestFinished } from 'vitest';
 import { addGauge, createMetrics } from './metrics.ts';
 import { metricsOfPeers } from './peer-metrics.ts';
-import { findPeers } from './peers.ts';
+import { findPeers } from '../http/peers.ts';
 
 async function startPeer(read: () => number | Promise<number>): Promise<string> {
   const registry = createMetrics({ service: 'shop', process: false });

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 /** Runs a service without controllers in a process of its own. `hooks` are methods of its module. */
 async function run(hooks: string, environment: Record<string, string>, onStarted?: (pid: number) => void) {
   const program = `
-    import { bootstrapService, Shutdown } from ${JSON.stringify(new URL('./nest.ts', import.meta.url).href)};
-    import { serviceFields } from ${JSON.stringify(new URL('./index.ts', import.meta.url).href)};
+    import { bootstrapService, Shutdown } from ${JSON.stringify(new URL('../nest.ts', import.meta.url).href)};
+    import { serviceFields } from ${JSON.stringify(new URL('../index.ts', import.meta.url).href)};
     import { Dependencies } from '@nestjs/common';
     import { z } from 'zod';
     class AppModule {

@@ -1,4 +1,4 @@
-import { askPeers } from './peers.ts';
+import { askPeers } from '../http/peers.ts';
 
 /** Below the timeout of a load test's scrape, so that a paused process does not hide the others. */
 const TIMEOUT_MS = 1500;

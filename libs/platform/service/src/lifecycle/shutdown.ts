@@ -4,7 +4,7 @@
  * budget, and the exit code of the process is 1.
  */
 import { withTimeout } from '@seatlog/runtime';
-import type { Logger } from './logger.ts';
+import type { Logger } from '../logging/logger.ts';
 
 /** Docker and Kubernetes kill a process that takes much longer. */
 const SHUTDOWN_BUDGET_MS = 10_000;

@@ -1,5 +1,5 @@
 import { hash, timingSafeEqual } from 'node:crypto';
-import { field } from './field-types.ts';
+import { field } from '../configuration/field-types.ts';
 
 const MIN_SECRET_LENGTH = 16;
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { createLogger } from './logger.ts';
+import { createLogger } from '../logging/logger.ts';
 import { Shutdown } from './shutdown.ts';
 
 const BUDGET_MS = 20;
