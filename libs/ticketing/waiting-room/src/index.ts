@@ -1,5 +1,5 @@
-export { admissionCount, maxHoldMs, nextRound } from './admission.ts';
-export { nextTransition } from './calendar.ts';
+export { admissionCount, maxHoldMs, nextRound } from './admission/admission.ts';
+export { nextTransition } from './calendar/calendar.ts';
 export {
   areOrdersFailing,
   CROWD_WINDOW_MS,
@@ -10,17 +10,17 @@ export {
   isStrained,
   RUSH,
   type SaleLoad,
-} from './crowd.ts';
-export { SEATS_PER_BUYER, type SeatCounts } from './supply.ts';
-export { loadReport, type Readings } from './load-report.ts';
-export { Pace, UNKNOWN_STRENGTH } from './pace.ts';
-export { speedOfWorkers, WorkerSpeed } from './worker-speed.ts';
-export { SHOPPING_MS } from './purchases.ts';
-export { pollDelayMs, pollSchedule } from './position.ts';
-export { MAX_PLACES, type Queue, ROUND_MS } from './queue.ts';
+} from './calendar/crowd.ts';
+export { SEATS_PER_BUYER, type SeatCounts } from './admission/seat-supply.ts';
+export { loadReport, type Readings } from './pace/load-report.ts';
+export { Pace, UNKNOWN_STRENGTH } from './pace/pace.ts';
+export { speedOfWorkers, WorkerSpeed } from './pace/worker-speed.ts';
+export { SHOPPING_MS } from './pace/purchases.ts';
+export { pollDelayMs, pollSchedule } from './poll-schedule.ts';
+export { MAX_PLACES, type Queue, ROUND_MS } from './queue/queue.ts';
 export type { Room } from './room.ts';
 export { Rooms } from './rooms.ts';
-export { mayOpenQueue, periodOf } from './sale-period.ts';
-export { isSet } from './setting.ts';
-export { sumOf } from './shares.ts';
-export type { Defaults, Shop } from './shop.ts';
+export { mayOpenQueue, periodOf } from './calendar/sale-period.ts';
+export { isSet } from './pace/setting.ts';
+export { sumOf } from './admission/shares.ts';
+export type { Defaults, Shop } from './admission/shop-capacity.ts';

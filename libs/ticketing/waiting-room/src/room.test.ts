@@ -1,8 +1,8 @@
 import { WHOLE_SHOP } from '@seatlog/booking';
 import { describe, expect, it } from 'vitest';
-import { nextTransition } from './calendar.ts';
-import { CROWD_WINDOW_MS, CrowdWindows } from './crowd.ts';
-import { OLD_QUEUE_MS, TURN_MS } from './queue.ts';
+import { nextTransition } from './calendar/calendar.ts';
+import { CROWD_WINDOW_MS, CrowdWindows } from './calendar/crowd.ts';
+import { OLD_QUEUE_MS, TURN_MS } from './queue/queue.ts';
 import type { Rooms } from './rooms.ts';
 import { nextStep, replay, replayRooms } from './testing/replayed-queue.ts';
 

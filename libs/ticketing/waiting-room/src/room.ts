@@ -1,9 +1,9 @@
 /** The waiting room of one event. It has the open queue, and everything that outlives a queue. Pure. */
 import type { QueueRecord, QueueRecordOf, SaleTimes } from '@seatlog/booking';
-import { OLD_QUEUE_MS, Queue, TURN_MS } from './queue.ts';
-import { LOBBY_MS } from './sale-period.ts';
-import { Setting } from './setting.ts';
-import type { Shop } from './shop.ts';
+import { OLD_QUEUE_MS, Queue, TURN_MS } from './queue/queue.ts';
+import { LOBBY_MS } from './calendar/sale-period.ts';
+import { Setting } from './pace/setting.ts';
+import type { Shop } from './admission/shop-capacity.ts';
 
 const MAX_CLOCK_DIFFERENCE_MS = 2000;
 

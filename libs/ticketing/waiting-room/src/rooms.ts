@@ -1,8 +1,8 @@
 /** The waiting rooms of all events. All processes that have applied the same records have the same rooms (Q6). Pure. */
 import { type QueueRecord, WHOLE_SHOP } from '@seatlog/booking';
-import type { Queue } from './queue.ts';
+import type { Queue } from './queue/queue.ts';
 import { Room } from './room.ts';
-import { Shop } from './shop.ts';
+import { Shop } from './admission/shop-capacity.ts';
 
 /** Records stay for this long after they are written, so that an audit can check the places of a sale. */
 const MIN_RETENTION_MS = 24 * 3_600_000;

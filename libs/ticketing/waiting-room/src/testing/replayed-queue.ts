@@ -1,10 +1,10 @@
 /** Builds the queue of the event `gala` from records, and decides about it as an API does. */
 import type { QueueRecord } from '@seatlog/booking';
-import { nextRound, type RoundFacts } from '../admission.ts';
-import { nextTransition } from '../calendar.ts';
-import type { Queue } from '../queue.ts';
+import { nextRound, type RoundFacts } from '../admission/admission.ts';
+import { nextTransition } from '../calendar/calendar.ts';
+import type { Queue } from '../queue/queue.ts';
 import { Rooms } from '../rooms.ts';
-import type { SeatCounts } from '../supply.ts';
+import type { SeatCounts } from '../admission/seat-supply.ts';
 
 export const NO_LIMITS = {
   shopPace: null,

@@ -1,14 +1,14 @@
 /** A seeded sale of pairs of seats in virtual time, with the real queues, pace and polls. */
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { maxHoldMs, nextRound } from '../admission.ts';
-import { loadReport } from '../load-report.ts';
-import { pollSchedule } from '../position.ts';
+import { maxHoldMs, nextRound } from '../admission/admission.ts';
+import { loadReport } from '../pace/load-report.ts';
+import { pollSchedule } from '../poll-schedule.ts';
 import type { ApiLoad, PaceLimit } from '@seatlog/booking';
-import type { Queue } from '../queue.ts';
+import type { Queue } from '../queue/queue.ts';
 import { Rooms } from '../rooms.ts';
-import { sumOf } from '../shares.ts';
-import type { Defaults } from '../shop.ts';
-import { speedOfWorkers } from '../worker-speed.ts';
+import { sumOf } from '../admission/shares.ts';
+import type { Defaults } from '../admission/shop-capacity.ts';
+import { speedOfWorkers } from '../pace/worker-speed.ts';
 import { type Step, TICK_MS, VirtualApi, VirtualWorker } from './virtual-shop.ts';
 
 const DEFAULTS = {

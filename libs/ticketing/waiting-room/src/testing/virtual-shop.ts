@@ -1,6 +1,6 @@
 /** The API and the workers of a sale in virtual time. The workers estimate their speed with the real code. */
 import type { WorkerReport } from '@seatlog/booking';
-import { WorkerSpeed } from '../worker-speed.ts';
+import { WorkerSpeed } from '../pace/worker-speed.ts';
 
 export const TICK_MS = 50;
 /** The work of each request as a share of a purchase, in the order in which the API serves them. */

@@ -1,5 +1,5 @@
 /** How many buyers of one queue, or of all queues, enter the shop and order, and how long they take. Pure. */
-import type { LogClock } from './log-clock.ts';
+import type { LogClock } from '../log-clock.ts';
 
 /** How long a buyer counts as a shopper after entering the shop, until the sale has shown how long shopping takes. */
 export const SHOPPING_MS = 120_000;

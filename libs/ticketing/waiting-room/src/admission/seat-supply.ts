@@ -1,5 +1,5 @@
 /** For how many waiting buyers the seats suffice. Pure. */
-import type { Shoppers } from './shoppers.ts';
+import type { Shoppers } from '../queue/shoppers.ts';
 
 /** Until the baskets show how many seats a buyer takes, the queue admits pairs, but counts on seats only for large parties. */
 export const SEATS_PER_BUYER = 2;

@@ -1,9 +1,9 @@
 /** The life of a queue (Q1, Q13). Nothing else decides that one opens, draws or closes. ARCHITECTURE.md has the diagram. Pure. */
 import type { QueueRecordOf, SaleTimes } from '@seatlog/booking';
-import { OLD_QUEUE_MS, type Queue, TURN_MS } from './queue.ts';
-import type { Room } from './room.ts';
+import { OLD_QUEUE_MS, type Queue, TURN_MS } from '../queue/queue.ts';
+import type { Room } from '../room.ts';
 import { LOBBY_MS, mayOpenQueue, periodOf } from './sale-period.ts';
-import { sumOf } from './shares.ts';
+import { sumOf } from '../admission/shares.ts';
 
 /** Those who are waiting stay in a lobby if the new start is at most this far away. Few would wait for longer. */
 export const SHORT_DELAY_MS = 2 * 3_600_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Brake } from './brake.ts';
-import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
+import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
 
 const CAPACITY = 30;
 const sell = (options: SaleOptions) => new VirtualSale({ fans: 2000, api: () => CAPACITY, ...options }).run();

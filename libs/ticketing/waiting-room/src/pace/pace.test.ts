@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
+import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
 import { Pace } from './pace.ts';
-import { pollDelayMs, pollSchedule } from './position.ts';
-import { CHECK_IN_MS, goneMs, maxPollMs } from './presence.ts';
-import { nextStep, NO_LIMITS, replay } from './testing/replayed-queue.ts';
+import { pollDelayMs, pollSchedule } from '../poll-schedule.ts';
+import { CHECK_IN_MS, goneMs, maxPollMs } from '../queue/presence.ts';
+import { nextStep, NO_LIMITS, replay } from '../testing/replayed-queue.ts';
 
 /** The API refuses a basket or an order that has waited this long. */
 const REFUSAL_S = 6;

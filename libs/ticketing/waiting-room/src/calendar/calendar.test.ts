@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { type QueueRecord, type SaleTimes, WHOLE_SHOP } from '@seatlog/booking';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';
-import { nextRound } from './admission.ts';
+import { nextRound } from '../admission/admission.ts';
 import { nextTransition } from './calendar.ts';
-import { draw } from './draw.ts';
-import type { Place, Queue } from './queue.ts';
-import { Rooms } from './rooms.ts';
-import { NO_LIMITS } from './testing/replayed-queue.ts';
+import { draw } from '../queue/draw.ts';
+import type { Place, Queue } from '../queue/queue.ts';
+import { Rooms } from '../rooms.ts';
+import { NO_LIMITS } from '../testing/replayed-queue.ts';
 
 const TICK = 5000;
 const MINUTE = 60_000;

@@ -1,11 +1,11 @@
 /** A round: how many buyers the shop admits in one second, and from which queues (Q5, Q14). Pure. */
 import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
-import { type LimitedPace, lowest } from './limited-pace.ts';
-import { SHOPPING_MS } from './purchases.ts';
-import { type Queue, ROUND_MS } from './queue.ts';
+import { type LimitedPace, lowest } from '../pace/limited-pace.ts';
+import { SHOPPING_MS } from '../pace/purchases.ts';
+import { type Queue, ROUND_MS } from '../queue/queue.ts';
 import { divideTurns, fairShare, sumOf } from './shares.ts';
-import { type Defaults, ownPaceOf, type Shop } from './shop.ts';
-import { type SeatCounts, type Supply, supplyOf } from './supply.ts';
+import { type Defaults, ownPaceOf, type Shop } from './shop-capacity.ts';
+import { type SeatCounts, type Supply, supplyOf } from './seat-supply.ts';
 
 /** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
 const OUTLOOK_ROUNDS = 10;

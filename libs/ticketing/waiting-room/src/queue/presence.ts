@@ -1,5 +1,5 @@
 /** Who is still there. Waiting buyers check in by requesting their place. */
-import { UNKNOWN_STRENGTH } from './pace.ts';
+import { UNKNOWN_STRENGTH } from '../pace/pace.ts';
 
 /** Buyers check in at their first poll after this time. */
 export const CHECK_IN_MS = 15_000;

@@ -1,6 +1,6 @@
-import { CHECK_IN_MS, maxPollMs } from './presence.ts';
-import type { Queue } from './queue.ts';
-import type { Defaults, Shop } from './shop.ts';
+import { CHECK_IN_MS, maxPollMs } from './queue/presence.ts';
+import type { Queue } from './queue/queue.ts';
+import type { Defaults, Shop } from './admission/shop-capacity.ts';
 
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;

@@ -5,14 +5,14 @@
  * A queue's places never depend on it, because the records of other events can be deleted first.
  */
 import type { ApiLoad, QueueRecord } from '@seatlog/booking';
-import { ApiLoads } from './api-loads.ts';
-import { LogClock } from './log-clock.ts';
-import { Pace } from './pace.ts';
-import { PaceHistory } from './pace-history.ts';
-import { maxPollMs } from './presence.ts';
-import { Purchases } from './purchases.ts';
-import { OLD_QUEUE_MS, type Queue } from './queue.ts';
-import { Setting } from './setting.ts';
+import { ApiLoads } from '../pace/api-loads.ts';
+import { LogClock } from '../log-clock.ts';
+import { Pace } from '../pace/pace.ts';
+import { PaceHistory } from '../pace/pace-history.ts';
+import { maxPollMs } from '../queue/presence.ts';
+import { Purchases } from '../pace/purchases.ts';
+import { OLD_QUEUE_MS, type Queue } from '../queue/queue.ts';
+import { Setting } from '../pace/setting.ts';
 import { averagePart, sumOf } from './shares.ts';
 
 const LARGE_CROWD = 300;

@@ -1,5 +1,5 @@
 /** The admitted buyers of one queue who are expected to order. Pure. */
-import { Purchases } from './purchases.ts';
+import { Purchases } from '../pace/purchases.ts';
 
 /** `until` is for a buyer who has not entered the shop yet, or has left it. */
 type Shopper = { readonly until: number } | { readonly enteredAt: number };

@@ -1,6 +1,6 @@
 /** When the visitors of a shop are a crowd, whichever events they have come for (Q1). Pure. */
-import { NOTICEABLE_MS } from './load-report.ts';
-import { SEATS_PER_BUYER } from './supply.ts';
+import { NOTICEABLE_MS } from '../pace/load-report.ts';
+import { SEATS_PER_BUYER } from '../admission/seat-supply.ts';
 
 /** Visitors are counted in windows of this length, but in a single window during `LOBBY_MS` before a sale. */
 export const CROWD_WINDOW_MS = 10_000;

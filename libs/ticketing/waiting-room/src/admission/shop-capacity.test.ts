@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { divideTurns, sumOf } from './shares.ts';
-import { type SaleOptions, VirtualSale } from './testing/virtual-sale.ts';
+import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
 
 const sell = (options: SaleOptions) => new VirtualSale(options).run();
 const even = (dates: number) => Array(dates).fill(1);

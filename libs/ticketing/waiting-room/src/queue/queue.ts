@@ -12,14 +12,14 @@
  * Redis holds no part of the queue, because a Redis that loses its last writes would assign numbers twice. An order
  * uses its place even if it loses its seats afterwards.
  */
-import { ApiLoads } from './api-loads.ts';
+import { ApiLoads } from '../pace/api-loads.ts';
 import { Lobby } from './lobby.ts';
-import { LogClock } from './log-clock.ts';
-import { PaceHistory } from './pace-history.ts';
+import { LogClock } from '../log-clock.ts';
+import { PaceHistory } from '../pace/pace-history.ts';
 import { goneMs, maxPollMs } from './presence.ts';
-import type { Purchases } from './purchases.ts';
+import type { Purchases } from '../pace/purchases.ts';
 import type { AdmissionControl, QueueRecord, QueueRecordOf } from '@seatlog/booking';
-import type { Setting } from './setting.ts';
+import type { Setting } from '../pace/setting.ts';
 import { Shoppers } from './shoppers.ts';
 
 /** How long an admitted buyer can start to choose seats. */

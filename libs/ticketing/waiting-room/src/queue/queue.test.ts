@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { admissionCount } from './admission.ts';
-import { isCrowd, isStrained } from './crowd.ts';
+import { admissionCount } from '../admission/admission.ts';
+import { isCrowd, isStrained } from '../calendar/crowd.ts';
 import { draw } from './draw.ts';
 import { OLD_QUEUE_MS, NO_SHOW_MS, TURN_MS } from './queue.ts';
-import { nextStep, replay, replayRooms, type StepFacts } from './testing/replayed-queue.ts';
-import { SHOPPING_MS } from './purchases.ts';
+import { nextStep, replay, replayRooms, type StepFacts } from '../testing/replayed-queue.ts';
+import { SHOPPING_MS } from '../pace/purchases.ts';
 import { type QueueRecord, queueRecordSchema } from '@seatlog/booking';
 
 const fields = { eventId: 'gala', queueId: 1, at: 0 };
