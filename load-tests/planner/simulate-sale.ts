@@ -246,7 +246,7 @@ class SaleSimulation {
       ordersPerSecond,
       entriesPerSecond: this.#recentRate('admitted'),
       strength: 1,
-      setPace: null,
+      paceSetting: null,
       slowPart: utilization > 1 || isStrained(this.#load()) ? 'api' : null,
       // The model has neither the reports of the workers, nor the cautious start before them.
       ...{ workersPerSecond: null, backlog: 0, places: 0, newcomers: 0 },

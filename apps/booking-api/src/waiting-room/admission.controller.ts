@@ -63,7 +63,7 @@ export class AdmissionController {
   readShop(): ShopAdmission {
     // Throws until the topic has been read.
     this.log.queueOf(WHOLE_SHOP);
-    const { setting, queues, waiting, lastPace, history } = this.log.rooms.shop;
+    const { setting, queues, waiting, lastPace, history } = this.log.rooms.shopCapacity;
     const defaults = { defaultPace: paceDefaults(this.configuration).shopPace, defaultMaxPace: null };
     const admittedPerSecond = sumOf(queues.values(), (queue) => queue.admittedPerSecond(Date.now(), RATE_WINDOW_MS));
     const { perSecond: pace = 0, limit = null } = lastPace ?? {};

@@ -51,9 +51,9 @@ export class EntranceService {
 
   /** Learns of crowds from the log. Their visitors are in queues, so this process does not count them. */
   followCrowds(): void {
-    const { shop, crowdedLobbies } = this.log.rooms;
+    const { shopCapacity, crowdedLobbies } = this.log.rooms;
     const now = Date.now();
-    if (shop.isFull) this.visitors.noteCrowd(null, now);
+    if (shopCapacity.isFull) this.visitors.noteCrowd(null, now);
     for (const { eventId } of crowdedLobbies) {
       const startsAt = this.catalogue.lookUp(eventId) && this.saleOf(eventId).startsAt;
       if (startsAt && startsAt > now) this.visitors.noteCrowd(startsAt, now);

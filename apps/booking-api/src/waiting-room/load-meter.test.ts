@@ -11,7 +11,7 @@ function report({ lineMs = 0, turnMs = 0, orderMs = 0, providerMs = 0, drainMs =
     { authorizationsPerSecond: Infinity, delayMs: providerMs } as never,
     { seatsPerSecond: 200 } as never,
   );
-  return loadReport(meter.read(), { setPace: null, seatsPerBuyer: 2, ...share });
+  return loadReport(meter.read(), { paceSetting: null, seatsPerBuyer: 2, ...share });
 }
 
 it.each([
@@ -19,11 +19,11 @@ it.each([
   [{ lineMs: 400 }, { isSlow: true }],
   [{ orderMs: 1400 }, { isSlow: true }],
   [
-    { lineMs: 400, orderMs: 1400, setPace: 50 },
+    { lineMs: 400, orderMs: 1400, paceSetting: 50 },
     { isSlow: false, setPace: 50 },
   ],
-  [{ lineMs: 700, setPace: 50 }, { isSlow: true }],
-  [{ turnMs: 2100, setPace: 50 }, { isSlow: true }],
+  [{ lineMs: 700, paceSetting: 50 }, { isSlow: true }],
+  [{ turnMs: 2100, paceSetting: 50 }, { isSlow: true }],
   [{ providerMs: 1100 }, { isSlow: false, isProviderSlow: true }],
   [{ drainMs: 2100 }, { isSlow: false, confirmedPerSecond: 20 }],
   [

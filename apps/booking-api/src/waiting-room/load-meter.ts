@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { type SaleLoad, type Shop, type Readings, ROUND_MS, UNKNOWN_STRENGTH } from '@seatlog/waiting-room';
+import { type SaleLoad, type ShopCapacity, type ApiReadings, ROUND_MS, UNKNOWN_STRENGTH } from '@seatlog/waiting-room';
 import { readCoreShare } from '@seatlog/service/give-way';
 import { CheckoutMetrics } from '../checkout/checkout-metrics.ts';
 import { BacklogService } from '../overload/backlog.service.ts';
@@ -39,15 +39,15 @@ export class LoadMeter {
     return { drainMs, accepted: totals.accepted - before.accepted, failed: totals.failed - before.failed };
   }
 
-  sample(shop: Shop): void {
-    this.gates.hasCrowd = shop.hasLargeCrowd;
-    if (shop.isSelling) this.workers.refresh();
+  sample(capacity: ShopCapacity): void {
+    this.gates.hasCrowd = capacity.hasLargeCrowd;
+    if (capacity.isSelling) this.workers.refresh();
     const now = performance.now();
     const roundAgo = this.#samples.findLastIndex(({ at }) => now - at >= ROUND_MS);
     this.#samples = [...this.#samples.slice(Math.max(0, roundAgo)), { at: now, ...this.metrics.totals }];
   }
 
-  read(): Readings {
+  read(): ApiReadings {
     const { backlog, gates, provider } = this;
     return {
       api: this.#api,

@@ -1,4 +1,4 @@
-import type { Defaults } from '@seatlog/waiting-room';
+import type { PaceDefaults } from '@seatlog/waiting-room';
 import type { Configuration } from '../configuration.ts';
 
 export type PaceConfiguration = Pick<
@@ -7,7 +7,7 @@ export type PaceConfiguration = Pick<
 >;
 
 /** In the configuration, 0 means that a value is not set. */
-export function paceDefaults(configuration: PaceConfiguration): Defaults {
+export function paceDefaults(configuration: PaceConfiguration): PaceDefaults {
   return {
     shopPace: configuration.WAITING_ROOM_SHOP_PACE || null,
     pace: configuration.WAITING_ROOM_PACE || null,

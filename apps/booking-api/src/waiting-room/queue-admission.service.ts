@@ -11,7 +11,7 @@ import {
   type Queue,
   ROUND_MS,
   type SeatCounts,
-  type Shop,
+  type ShopCapacity,
 } from '@seatlog/waiting-room';
 import type { AdmissionChange } from '@seatlog/contracts';
 import { errorMessage } from '@seatlog/runtime';
@@ -89,10 +89,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   async #run(round: Round): Promise<number | undefined> {
     if (!this.log.isLoaded || !this.catalogue.isLoaded) return undefined;
     const { rooms } = this.log;
-    const { shop } = rooms;
+    const capacity = rooms.shopCapacity;
     this.entrance.followCrowds();
     const eventIds = [...new Set([...rooms.queues.keys(), ...this.visitors.visitedEvents(Date.now())])];
-    this.load.sample(shop);
+    this.load.sample(capacity);
     const isAtLimit = isStrained(this.load.sale) || this.provider.delayMs > ROUND_MS;
     const halls = new Map<Queue, CatalogueEntry>();
     await Promise.all(
@@ -110,10 +110,10 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
         }
       }),
     );
-    this.seats.refresh(shop, halls);
+    this.seats.refresh(capacity, halls);
     try {
-      await this.#report(shop);
-      await this.#admit(shop, [...halls.keys()]);
+      await this.#report(capacity);
+      await this.#admit(capacity, [...halls.keys()]);
     } catch (error) {
       // The loop must not back off, because buyers wait for the moment at which the log is back.
       this.logger.warn({ error }, 'cannot admit buyers');
@@ -123,37 +123,45 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
   }
 
   /** Writes the check-ins of each queue. The first record also has the load of this process. */
-  async #report(shop: Shop): Promise<void> {
+  async #report(capacity: ShopCapacity): Promise<void> {
     if (performance.now() - this.#reportedAt < ROUND_MS) return;
     const at = Date.now();
-    const queues = [...shop.queues.values()].filter(({ state }) => state !== 'lobby');
+    const queues = [...capacity.queues.values()].filter(({ state }) => state !== 'lobby');
     const appends = queues.flatMap((queue, index) => {
-      const load = index === 0 ? this.#loadOf(shop, at) : undefined;
+      const load = index === 0 ? this.#loadOf(capacity, at) : undefined;
       const numbers = this.checkIns.take(queue);
       if (load === undefined && numbers.length === 0 && !queue.needsPresenceRecord(at)) return [];
       const { eventId, id: queueId } = queue;
-      return this.log.append({ type: 'Present', eventId, queueId, at, numbers, pollMs: shop.maxPollMs(queue), load });
+      return this.log.append({
+        type: 'Present',
+        eventId,
+        queueId,
+        at,
+        numbers,
+        pollMs: capacity.maxPollMs(queue),
+        load,
+      });
     });
     if (appends.length > 0) this.#reportedAt = performance.now();
     await Promise.all(appends);
   }
 
-  #loadOf(shop: Shop, now: number): ApiLoad | undefined {
+  #loadOf(capacity: ShopCapacity, now: number): ApiLoad | undefined {
     // A quiet shop must also learn that the workers have stopped, and that they are back.
-    const hasNews = shop.pace.workers.isStalled || isStrained(this.load.sale) || shop.clock.isDisputed(now);
-    if (!shop.isSelling && !hasNews) return undefined;
-    const setPace = shop.setPace(paceDefaults(this.configuration));
-    const load = loadReport(this.load.read(), { setPace, seatsPerBuyer: this.seats.perBuyer ?? SEATS_PER_BUYER });
+    const hasNews = capacity.pace.workers.isStalled || isStrained(this.load.sale) || capacity.clock.isDisputed(now);
+    if (!capacity.isSelling && !hasNews) return undefined;
+    const paceSetting = capacity.paceSetting(paceDefaults(this.configuration));
+    const load = loadReport(this.load.read(), { paceSetting, seatsPerBuyer: this.seats.perBuyer ?? SEATS_PER_BUYER });
     this.logger.debug({ load }, 'reported the load');
     return load;
   }
 
-  async #admit(shop: Shop, queues: readonly Queue[]): Promise<void> {
+  async #admit(capacity: ShopCapacity, queues: readonly Queue[]): Promise<void> {
     const now = Date.now();
     // A process that could not load an event lets the others go first, or that event would get no round.
-    const isPartial = shop.busyQueues.some(({ eventId }) => this.catalogue.lookUp(eventId) === undefined);
+    const isPartial = capacity.busyQueues.some(({ eventId }) => this.catalogue.lookUp(eventId) === undefined);
     const pauseMs = isPartial ? 2 * ROUND_MS : ROUND_MS;
-    if (now - (shop.roundAt ?? 0) < pauseMs || performance.now() - this.#consideredAt < ROUND_MS) return;
+    if (now - (capacity.roundAt ?? 0) < pauseMs || performance.now() - this.#consideredAt < ROUND_MS) return;
     const seats = new Map<Queue, SeatCounts | null>();
     for (const queue of queues) {
       const counts = this.seats.countOf(queue);
@@ -161,7 +169,7 @@ export class QueueAdmissionService implements OnApplicationBootstrap, OnModuleDe
     }
     if (seats.size === 0) return;
     this.#consideredAt = performance.now();
-    const { records, limits } = nextRound(shop, {
+    const { records, limits } = nextRound(capacity, {
       ...paceDefaults(this.configuration),
       now,
       seats,

@@ -117,7 +117,7 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #append(value: QueueRecord): Promise<void> {
     const queue = this.#rooms?.queues.get(value.eventId);
-    if (queue !== undefined && this.rooms.shop.hasLargeCrowd && !queue.awaitsFirstRound) {
+    if (queue !== undefined && this.rooms.shopCapacity.hasLargeCrowd && !queue.awaitsFirstRound) {
       const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
       await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
     }

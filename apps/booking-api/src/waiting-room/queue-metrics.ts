@@ -21,7 +21,7 @@ export class QueueMetrics {
       registry,
       'booking_shop_pace',
       'Orders per second for which all open queues together admit buyers, after everything that lowers the pace of the shop',
-      () => log.rooms.shop.lastPace?.perSecond ?? Number.NaN,
+      () => log.rooms.shopCapacity.lastPace?.perSecond ?? Number.NaN,
     );
     type Collect = (gauge: Gauge<string>, event: string, queue: Queue | undefined) => void;
     const addGauge = (name: string, help: string, collect: Collect, labelNames = ['event']): void => {

@@ -16,7 +16,7 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
   const entry = { event: { eventId: 'gala' }, prices: new Map([['gala:A-1-1', 50]]), parkedSeats: new Set() };
   const queue = {} as Queue;
   const count = () => {
-    counter.refresh(new Rooms().shop, new Map([[queue, entry as unknown as CatalogueEntry]]));
+    counter.refresh(new Rooms().shopCapacity, new Map([[queue, entry as unknown as CatalogueEntry]]));
     return counter.countOf(queue);
   };
 

@@ -1,5 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { type Queue, ROUND_MS, SEATS_PER_BUYER, type SeatCounts, type Shop, sumOf } from '@seatlog/waiting-room';
+import {
+  type Queue,
+  ROUND_MS,
+  SEATS_PER_BUYER,
+  type SeatCounts,
+  type ShopCapacity,
+  sumOf,
+} from '@seatlog/waiting-room';
 import { errorMessage } from '@seatlog/runtime';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
@@ -58,9 +65,9 @@ export class SeatCounter {
   }
 
   /** Starts the counts that are due, as far as the budget allows. The halls that are nearly sold out go first. */
-  refresh(shop: Shop, halls: ReadonlyMap<Queue, CatalogueEntry>): void {
+  refresh(capacity: ShopCapacity, halls: ReadonlyMap<Queue, CatalogueEntry>): void {
     const now = performance.now();
-    const msPerFreeSeat = (PLENTY.msPerFreeSeat * Math.max(1, shop.busyQueues.length)) / shop.pace.strength;
+    const msPerFreeSeat = (PLENTY.msPerFreeSeat * Math.max(1, capacity.busyQueues.length)) / capacity.pace.strength;
     const due = [...halls].flatMap(([queue, entry]) => {
       const { startedAt = -Infinity, result } = this.#counts.get(queue) ?? {};
       const costMs = entry.prices.size / COUNTED_SEATS_PER_MS;

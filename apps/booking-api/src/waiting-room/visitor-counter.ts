@@ -62,7 +62,9 @@ export class VisitorCounter {
 
   /** How many visitors are a crowd. A process with a part of a core lets in only that part of them. */
   get threshold(): number {
-    const paced = visitorsAt(this.log.rooms.shop.setting.control.pace ?? paceDefaults(this.configuration).shopPace);
+    const paced = visitorsAt(
+      this.log.rooms.shopCapacity.setting.control.pace ?? paceDefaults(this.configuration).shopPace,
+    );
     return Math.min(paced, Math.ceil(this.configuration.WAITING_ROOM_THRESHOLD * this.#coreShare));
   }
 

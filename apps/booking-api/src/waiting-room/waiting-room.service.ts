@@ -166,7 +166,7 @@ export class WaitingRoomService implements BuyerQueue {
     const at = performance.now();
     const kept = queue && this.#schedules.get(queue);
     if (kept !== undefined && kept.phase === queue?.phase && at - kept.at < ROUND_MS) return kept.poll;
-    const poll = pollSchedule(this.log.rooms.shop, queue, paceDefaults(this.configuration));
+    const poll = pollSchedule(this.log.rooms.shopCapacity, queue, paceDefaults(this.configuration));
     if (queue !== undefined) this.#schedules.set(queue, { poll, phase: queue.phase, at });
     return poll;
   }

@@ -12,7 +12,7 @@ export {
   type SaleLoad,
 } from './calendar/crowd.ts';
 export { SEATS_PER_BUYER, type SeatCounts } from './admission/seat-supply.ts';
-export { loadReport, type Readings } from './pace/load-report.ts';
+export { loadReport, type ApiReadings } from './pace/load-report.ts';
 export { Pace, UNKNOWN_STRENGTH } from './pace/pace.ts';
 export { speedOfWorkers, WorkerSpeed } from './pace/worker-speed.ts';
 export { SHOPPING_MS } from './pace/purchases.ts';
@@ -23,4 +23,4 @@ export { Rooms } from './rooms.ts';
 export { mayOpenQueue, periodOf } from './calendar/sale-period.ts';
 export { isSet } from './pace/setting.ts';
 export { sumOf } from './admission/shares.ts';
-export type { Defaults, Shop } from './admission/shop-capacity.ts';
+export type { PaceDefaults, ShopCapacity } from './admission/shop-capacity.ts';

@@ -1,6 +1,6 @@
 import { CHECK_IN_MS, maxPollMs } from './queue/presence.ts';
 import type { Queue } from './queue/queue.ts';
-import type { Defaults, Shop } from './admission/shop-capacity.ts';
+import type { PaceDefaults, ShopCapacity } from './admission/shop-capacity.ts';
 
 /** Buyers at the front poll this many times as often as those at the back, but at least every `SLOWEST_AT_FRONT_MS`. */
 const FRONT_FACTOR = 10;
@@ -24,16 +24,16 @@ export interface PollSchedule {
  * until the turn is possible, and the polls per second depend on the shop's pace instead of the size of the crowd or the
  * number of queues (Q10).
  */
-export function pollSchedule(shop: Shop, queue: Queue | undefined, defaults: Defaults): PollSchedule {
+export function pollSchedule(capacity: ShopCapacity, queue: Queue | undefined, defaults: PaceDefaults): PollSchedule {
   if (queue === undefined) return scheduleAt(PACE_OF_LAST_SEATS, maxPollMs(0));
   const { phase, control } = queue;
-  const ofShop = shop.pace.possible(shop.setPace(defaults, queue));
-  const part = shop.partOf(queue, ofShop, defaults);
+  const ofShop = capacity.pace.possible(capacity.paceSetting(defaults, queue));
+  const part = capacity.expectedPartOf(queue, ofShop, defaults);
   const possible = POSSIBLE_RISE * Math.min(part * ofShop, control.pace ?? defaults.pace ?? Infinity);
-  const maxMs = shop.maxPollMs(queue);
+  const maxMs = capacity.maxPollMs(queue);
   if (phase === 'last-seats' || phase === 'sold-out')
-    return scheduleAt(Math.min(possible, part * PACE_OF_LAST_SEATS * shop.pace.strength), maxMs);
-  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * (queue.uncalled + shop.waiting - queue.waiting));
+    return scheduleAt(Math.min(possible, part * PACE_OF_LAST_SEATS * capacity.pace.strength), maxMs);
+  return scheduleAt(possible, maxMs, FRONT_MS_PER_WAITING * (queue.uncalled + capacity.waiting - queue.waiting));
 }
 
 /** The pause of one buyer in a queue that admits at this rate. */

@@ -99,7 +99,7 @@ describe('a clock that is ten minutes ahead', () => {
 
   it('Q15: holds up neither rounds nor seats after it has been corrected', () => {
     const queue = replay(...wrong, ...heartbeats(DAY, 8));
-    expect(queue.rooms.shop.roundAt).toBe(DAY + 7000);
+    expect(queue.rooms.shopCapacity.roundAt).toBe(DAY + 7000);
     expect(nextStep(queue, { now: DAY + 8000, seats, pace: 1 })).toMatchObject({ numbers: [2] });
     expect(queue.shoppers.count(DAY + MINUTE)).toBe(0);
     for (const record of heartbeats(DAY + 8000, 50)) queue.rooms.apply(record);
@@ -109,7 +109,11 @@ describe('a clock that is ten minutes ahead', () => {
   it('Q15: makes no buyer count as gone sooner while it disagrees with another', () => {
     const both = heartbeats(DAY, 40).flatMap((record) => [heartbeat(record.at + 10 * MINUTE), record]);
     const { rooms, waiting } = replay(...wrong, ...both);
-    expect([waiting, rooms.shop.roundAt, rooms.shop.clock.isDisputed(AHEAD + MINUTE)]).toEqual([1, AHEAD, true]);
+    expect([waiting, rooms.shopCapacity.roundAt, rooms.shopCapacity.clock.isDisputed(AHEAD + MINUTE)]).toEqual([
+      1,
+      AHEAD,
+      true,
+    ]);
   });
 
   it('Q15: leaves no count of visitors behind that later ones would add up to a crowd', () => {

@@ -3,13 +3,13 @@ import type { QueueRecord, QueueRecordOf, SaleTimes } from '@seatlog/booking';
 import { OLD_QUEUE_MS, Queue, TURN_MS } from './queue/queue.ts';
 import { LOBBY_MS } from './calendar/sale-period.ts';
 import { Setting } from './pace/setting.ts';
-import type { Shop } from './admission/shop-capacity.ts';
+import type { ShopCapacity } from './admission/shop-capacity.ts';
 
 const MAX_CLOCK_DIFFERENCE_MS = 2000;
 
 export class Room {
   readonly eventId: string;
-  readonly shop: Shop;
+  readonly shopCapacity: ShopCapacity;
   readonly setting: Setting;
   #queue: Queue | undefined;
   /** When the open queue was opened, or the first of the queues whose buyers it has taken over. */
@@ -20,9 +20,9 @@ export class Room {
   /** The recent turns of closed queues that no order has used, by session. */
   readonly #keptTurns = new Map<string, { endsAt: number; readonly openSince: number }>();
 
-  constructor(eventId: string, shop: Shop, setting = new Setting()) {
+  constructor(eventId: string, shopCapacity: ShopCapacity, setting = new Setting()) {
     this.eventId = eventId;
-    this.shop = shop;
+    this.shopCapacity = shopCapacity;
     this.setting = setting;
   }
 
@@ -31,7 +31,7 @@ export class Room {
   }
 
   get isPaused(): boolean {
-    return this.setting.control.isPaused || this.shop.setting.control.isPaused;
+    return this.setting.control.isPaused || this.shopCapacity.setting.control.isPaused;
   }
 
   /** Whether a setting applies that no visitor may pass, so that one visitor is enough to open a queue (Q12). */
@@ -98,8 +98,8 @@ export class Room {
   #control({ control, isRepeated, at }: QueueRecordOf<'Controlled'>): void {
     if (isRepeated) return this.setting.repeat(control, at);
     this.setting.change(control, at);
-    const isInEffect = this.#queue !== undefined || this.setting === this.shop.setting;
-    if (control.pace !== undefined && isInEffect) this.shop.pace.forgetOverload();
+    const isInEffect = this.#queue !== undefined || this.setting === this.shopCapacity.setting;
+    if (control.pace !== undefined && isInEffect) this.shopCapacity.pace.forgetOverload();
   }
 
   #open(record: QueueRecordOf<'Opened'>): void {
@@ -113,7 +113,7 @@ export class Room {
     if (isSuccessor) this.#keepTurns(at);
     else this.#openSince = queueId;
     if (record.draw !== null) this.#endKeptTurns();
-    this.#queue = new Queue(record, this.setting, this.shop.purchases);
+    this.#queue = new Queue(record, this.setting, this.shopCapacity.purchases);
     this.#activeAt = at;
     this.#noteTransition(record);
     if (!isSuccessor) return;

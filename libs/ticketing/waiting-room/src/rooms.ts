@@ -2,7 +2,7 @@
 import { type QueueRecord, WHOLE_SHOP } from '@seatlog/booking';
 import type { Queue } from './queue/queue.ts';
 import { Room } from './room.ts';
-import { Shop } from './admission/shop-capacity.ts';
+import { ShopCapacity } from './admission/shop-capacity.ts';
 
 /** Records stay for this long after they are written, so that an audit can check the places of a sale. */
 const MIN_RETENTION_MS = 24 * 3_600_000;
@@ -18,28 +18,30 @@ interface RetentionPlan {
 }
 
 export class Rooms {
-  readonly shop = new Shop();
+  readonly shopCapacity = new ShopCapacity();
   /** The shop's setting has a room without a queue, so it is changed and retained like that of an event. */
-  readonly #rooms = new Map<string, Room>([[WHOLE_SHOP, new Room(WHOLE_SHOP, this.shop, this.shop.setting)]]);
+  readonly #rooms = new Map<string, Room>([
+    [WHOLE_SHOP, new Room(WHOLE_SHOP, this.shopCapacity, this.shopCapacity.setting)],
+  ]);
 
   /** The open queues, by event id. */
   get queues(): ReadonlyMap<string, Queue> {
-    return this.shop.queues;
+    return this.shopCapacity.queues;
   }
 
   /** An event without records has an empty room. It is not stored, because anybody can ask for any id. */
   of(eventId: string): Room {
-    return this.#rooms.get(eventId) ?? new Room(eventId, this.shop);
+    return this.#rooms.get(eventId) ?? new Room(eventId, this.shopCapacity);
   }
 
   apply(record: QueueRecord): void {
-    const { shop } = this;
+    const { shopCapacity } = this;
     const { eventId, at } = record;
     const room = this.of(eventId);
     this.#rooms.set(eventId, room);
-    if (record.type !== 'Present') shop.clock.advanceTo(at);
-    else if (shop.clock.beat(at)) for (const each of [shop, ...this.#rooms.values()]) each.rewind(at);
-    shop.apply(record, () => {
+    if (record.type !== 'Present') shopCapacity.clock.advanceTo(at);
+    else if (shopCapacity.clock.beat(at)) for (const each of [shopCapacity, ...this.#rooms.values()]) each.rewind(at);
+    shopCapacity.apply(record, () => {
       room.apply(record);
       return room.queue;
     });
@@ -47,7 +49,8 @@ export class Rooms {
 
   /** The lobbies that show a crowd, to which the visitors of other events with their start belong. A setting alone shows none. */
   get crowdedLobbies(): readonly Queue[] {
-    const isCrowded = ({ eventId }: Queue): boolean => !this.of(eventId).isControlled || this.shop.hasLargeCrowd;
+    const isCrowded = ({ eventId }: Queue): boolean =>
+      !this.of(eventId).isControlled || this.shopCapacity.hasLargeCrowd;
     return [...this.queues.values()].filter((queue) => queue.state === 'lobby' && isCrowded(queue));
   }
 

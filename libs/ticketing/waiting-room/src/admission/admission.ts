@@ -4,7 +4,7 @@ import { type LimitedPace, lowest } from '../pace/limited-pace.ts';
 import { SHOPPING_MS } from '../pace/purchases.ts';
 import { type Queue, ROUND_MS } from '../queue/queue.ts';
 import { divideTurns, fairShare, sumOf } from './shares.ts';
-import { type Defaults, ownPaceOf, type Shop } from './shop-capacity.ts';
+import { type PaceDefaults, allowedPaceOf, type ShopCapacity } from './shop-capacity.ts';
 import { type SeatCounts, type Supply, supplyOf } from './seat-supply.ts';
 
 /** The expected pace is an average over about so many rounds, so that a stall does not change everyone's wait. */
@@ -38,7 +38,7 @@ export function maxHoldMs(waiting: number, likelyTurns = Infinity): number {
   return waiting > likelyTurns ? SHORT_HOLD_MS : Infinity;
 }
 
-export interface RoundFacts extends Defaults {
+export interface RoundFacts extends PaceDefaults {
   readonly now: number;
   /** The queues that take part, with their seats, or with null if those cannot be counted. */
   readonly seats: ReadonlyMap<Queue, SeatCounts | null>;
@@ -86,13 +86,13 @@ interface Offer {
   readonly isCapacity: boolean;
 }
 
-export function nextRound(shop: Shop, facts: RoundFacts): Round {
-  const pause = pauseOf(shop, facts);
+export function nextRound(capacity: ShopCapacity, facts: RoundFacts): Round {
+  const pause = pauseOf(capacity, facts);
   // If there are fewer turns than queues, those go first that have had none for the longest time.
   const demands = [...facts.seats]
     .toSorted(([a], [b]) => a.servedAt - b.servedAt)
     .map(([queue, seats]) => demandOf(queue, seats, pause, facts));
-  const offer = offerOf(shop, demands, pause, facts);
+  const offer = offerOf(capacity, demands, pause, facts);
   const turns = divideTurns(
     Math.max(0, offer.turns - sumOf(demands, ({ earlier }) => earlier)),
     demands.map(({ buyers, earlier }) => buyers - earlier),
@@ -103,7 +103,7 @@ export function nextRound(shop: Shop, facts: RoundFacts): Round {
     const { queue, seats, phase } = demand;
     const count = demand.earlier + (turns[index] ?? 0);
     const pace = lowest(demand.pace, { ...offer.pace, perSecond: offer.share });
-    const outlook = outlookOf(shop, demand, facts, count);
+    const outlook = outlookOf(capacity, demand, facts, count);
     const record = { ...recordOf(demand, offer, count, facts.now), pace: rounded(pace), outlook };
     if (count > 0 || demand.lapsed > 0 || isNews(record, queue)) records.push(record);
     if (count < queue.waiting && phase !== 'sold-out' && seats !== null) limits.push(pace.limit);
@@ -112,7 +112,7 @@ export function nextRound(shop: Shop, facts: RoundFacts): Round {
 }
 
 /** Returns why the whole shop admits nobody, or null. */
-function pauseOf({ setting, pace }: Shop, { areOrdersFailing }: RoundFacts): PaceLimit | null {
+function pauseOf({ setting, pace }: ShopCapacity, { areOrdersFailing }: RoundFacts): PaceLimit | null {
   if (setting.control.isPaused) return 'operator';
   if (areOrdersFailing) return 'api';
   return pace.workers.isStalled ? 'workers' : null;
@@ -136,11 +136,11 @@ function demandOf(queue: Queue, seats: SeatCounts | null, pause: PaceLimit | nul
   const { shoppers, vacancies } = supply;
   if (vacancies <= 0) return nobody('last-seats', 'seats');
 
-  const setPace = control.pace ?? facts.pace ?? Infinity;
+  const paceSetting = control.pace ?? facts.pace ?? Infinity;
   const maxPace = control.maxPace ?? facts.maxPace ?? Infinity;
   const { earlierVisitors } = queue;
   const paced = Math.min(
-    turnsAt(setPace, lastRound?.at, now) + successors(lapsed, setPace),
+    turnsAt(paceSetting, lastRound?.at, now) + successors(lapsed, paceSetting),
     turnsAt(maxPace, lastRound?.at, now),
   );
   const allowance = Math.max(earlierVisitors, paced);
@@ -153,7 +153,7 @@ function demandOf(queue: Queue, seats: SeatCounts | null, pause: PaceLimit | nul
   });
   const pace = lowest(
     { perSecond: maxPace, limit: 'operator' },
-    { perSecond: setPace, limit: 'setting' },
+    { perSecond: paceSetting, limit: 'setting' },
     { perSecond: vacancies, limit: 'seats' },
     { perSecond: Math.max(0, maxShoppers - shoppers), limit: 'shoppers' },
   );
@@ -161,20 +161,25 @@ function demandOf(queue: Queue, seats: SeatCounts | null, pause: PaceLimit | nul
   return { ...idle, phase: 'admitting', pace, calls, buyers, earlier: Math.min(buyers, earlierVisitors) };
 }
 
-function offerOf(shop: Shop, demands: readonly Demand[], pause: PaceLimit | null, facts: RoundFacts): Offer {
+function offerOf(
+  capacity: ShopCapacity,
+  demands: readonly Demand[],
+  pause: PaceLimit | null,
+  facts: RoundFacts,
+): Offer {
   const { now, paymentsPerSecond } = facts;
-  const setPace = shop.setPace(facts);
+  const paceSetting = capacity.paceSetting(facts);
   if (pause !== null) return { pace: { perSecond: 0, limit: pause }, turns: 0, share: 0, isCapacity: true };
   const shoppers = sumOf(demands, ({ supply }) => supply?.shoppers ?? 0);
   const wanting = demands.filter(({ phase, queue }) => phase === 'admitting' && queue.waiting + queue.uncalled > 0);
-  const own = afterDraws(shop.pace.current(setPace, shoppers), wanting, now);
+  const own = afterDraws(capacity.pace.current(paceSetting, shoppers), wanting, now);
   const payable = Math.min(own.perSecond, paymentsPerSecond);
   const pace = lowest(own, { perSecond: providerShare(facts) * payable, limit: 'provider' });
   const lapsed = sumOf(demands, (demand) => demand.lapsed);
-  const turns = turnsAt(payable, shop.roundAt, now) + successors(lapsed, own.perSecond);
+  const turns = turnsAt(payable, capacity.roundAt, now) + successors(lapsed, own.perSecond);
   // Paces that fit into the shop's are kept exactly. A second rounding to whole turns would lose some.
-  const doAllFit = sumOf(wanting, ({ queue }) => ownPaceOf(queue, facts)) <= pace.perSecond;
-  const isSumOfSettings = setPace !== (shop.setting.control.pace ?? facts.shopPace);
+  const doAllFit = sumOf(wanting, ({ queue }) => allowedPaceOf(queue, facts)) <= pace.perSecond;
+  const isSumOfSettings = paceSetting !== (capacity.setting.control.pace ?? facts.shopPace);
   const usable = wanting.map((demand) => Math.min(demand.pace.perSecond, demand.queue.waiting));
   return {
     pace,
@@ -223,20 +228,20 @@ function isNews(next: Admitted, { lastRound: last, waiting }: Queue): boolean {
 }
 
 /** What the buyers who are still waiting after this round can expect (Q8). */
-function outlookOf(shop: Shop, demand: Demand, facts: RoundFacts, admitted: number): Admitted['outlook'] {
+function outlookOf(capacity: ShopCapacity, demand: Demand, facts: RoundFacts, admitted: number): Admitted['outlook'] {
   const { queue, supply } = demand;
   const last = queue.lastRound?.outlook;
   if (supply === null) return last;
-  const ofShoppers = (1000 * facts.maxShoppers) / (shop.purchases.shoppingMs ?? SHOPPING_MS);
-  const lasting = Math.min(shop.pace.lasting(shop.setPace(facts, queue)), facts.paymentsPerSecond);
-  const planned = Math.min(lasting * shop.partOf(queue, lasting, facts), ofShoppers);
+  const ofShoppers = (1000 * facts.maxShoppers) / (capacity.purchases.shoppingMs ?? SHOPPING_MS);
+  const lasting = Math.min(capacity.pace.lasting(capacity.paceSetting(facts, queue)), facts.paymentsPerSecond);
+  const planned = Math.min(lasting * capacity.expectedPartOf(queue, lasting, facts), ofShoppers);
   // The average does not hide a large fall, such as when the first orders show a slow database.
   const previous = Math.min(last?.turnsPerSecond ?? planned, MAX_OUTLOOK_EXCESS * planned);
   return {
     likelyTurns: Math.max(0, supply.likelyTurns - admitted),
     // Nobody is told that a ticket is unlikely because of visitors who may have left the lobby.
     possibleTurns: Math.max(0, supply.possibleTurns + queue.unheard - admitted),
-    turnsPerSecond: Math.min(ownPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
+    turnsPerSecond: Math.min(allowedPaceOf(queue, facts), previous + (planned - previous) / OUTLOOK_ROUNDS),
   };
 }
 

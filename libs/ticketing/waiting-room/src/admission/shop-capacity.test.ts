@@ -39,12 +39,12 @@ it('Q14: serves a small event as fast as an arena, which then gets the whole pac
   const sale = sell({ fans: 3000, dates: [29, 1], shopPace: 20, maxSeconds: 60 });
   expect(sale.halls[1]).toMatchObject({ fans: 100, sold: 100 });
   expect(ratesOf(sale)).toEqual([...about(20), 0]);
-  expect(sale.rooms.shop.isFull).toBe(true);
+  expect(sale.rooms.shopCapacity.isFull).toBe(true);
 });
 
 it('Q12: does not call the shop full because one event has a low pace', () => {
   const { rooms, queue } = sell({ fans: 500, early: 400, rush: 0.05, pace: 2, maxSeconds: 5 });
-  expect([queue.lastRound?.pace?.limit, rooms.shop.isFull]).toEqual(['arrivals', false]);
+  expect([queue.lastRound?.pace?.limit, rooms.shopCapacity.isFull]).toEqual(['arrivals', false]);
 });
 
 it('Q12: does not give an event the high pace that another one has, but cannot use', () => {
@@ -57,7 +57,7 @@ it('L18: remembers the speed of the workers if a queue opens during a pause', ()
   const sale = sell({ fans: 1000, seatMs: () => 100, maxSeconds: 40 });
   sale.rooms.apply({ type: 'Controlled', eventId: 'date-0', queueId: 0, at: 0, control: { isPaused: true } });
   sale.run().rooms.apply({ type: 'Opened', eventId: 'other', queueId: 1, at: 80_000, draw: null });
-  expect(sale.rooms.shop.pace.current(null, 0).limit).toBe('workers');
+  expect(sale.rooms.shopCapacity.pace.current(null, 0).limit).toBe('workers');
 });
 
 it('Q14: lets no queue starve if there are fewer turns than queues', () => {

@@ -1,5 +1,5 @@
 /**
- * What all queues share, because one shop serves them: its load, its pace, its brake and its budget of polls (Q14). Pure.
+ * The shop's capacity, which all queues share: its load, its pace, its brake and its budget of polls (Q14). Pure.
  *
  * It follows the records of the log, so it is the same in all processes. It only shapes the records that they propose.
  * A queue's places never depend on it, because the records of other events can be deleted first.
@@ -20,7 +20,7 @@ const LARGE_CROWD = 300;
 const FEW_SHOPPERS = 10;
 
 /** The settings from the configuration, which those from the console replace. Each is null if it is not set. */
-export interface Defaults {
+export interface PaceDefaults {
   readonly shopPace: number | null;
   /** The pace and the limit of each queue. */
   readonly pace: number | null;
@@ -38,7 +38,7 @@ interface Census {
   readonly busy: readonly Queue[];
 }
 
-export class Shop {
+export class ShopCapacity {
   /** The open queues, by event id. */
   readonly queues = new Map<string, Queue>();
   readonly setting = new Setting();
@@ -95,7 +95,7 @@ export class Shop {
    * Returns the pace that the operator has set for the shop, or null for the automatic one. Without a setting of its
    * own, the shop wants the sum of the paces that are set for its busy queues, and for `also`.
    */
-  setPace(defaults: Defaults, also?: Queue): number | null {
+  paceSetting(defaults: PaceDefaults, also?: Queue): number | null {
     const own = this.setting.control.pace ?? defaults.shopPace;
     if (own !== null) return own;
     const busy = also === undefined || this.busyQueues.includes(also) ? this.busyQueues : [also, ...this.busyQueues];
@@ -103,12 +103,12 @@ export class Shop {
     const paceOf = ({ control }: Queue): number => control.pace ?? defaults.pace ?? 0;
     if (queues.every((queue) => paceOf(queue) > 0)) return sumOf(queues, paceOf) || null;
     // A queue with the automatic pace must not inherit a high pace that another one leaves unused.
-    const used = sumOf(queues, (queue) => Math.min(paceOf(queue), ownPaceOf(queue, defaults), likelyBuyers(queue)));
+    const used = sumOf(queues, (queue) => Math.min(paceOf(queue), allowedPaceOf(queue, defaults), likelyBuyers(queue)));
     return used > this.pace.automatic ? used : null;
   }
 
   /** Returns the part of a pace that a queue can expect, up to 1. */
-  partOf(queue: Queue, perSecond: number, defaults: Defaults): number {
+  expectedPartOf(queue: Queue, perSecond: number, defaults: PaceDefaults): number {
     const isAdmitting = queue.phase === 'admitting';
     const buyersOf = (each: Queue): number => (isAdmitting ? likelyBuyers(each) : each.waiting);
     const buyers = Math.max(1, buyersOf(queue));
@@ -116,7 +116,7 @@ export class Shop {
     const rivals = (isAdmitting ? this.busyQueues : this.#census.occupied).filter((rival) => rival !== queue);
     return averagePart(
       buyers,
-      rivals.map((rival) => Math.min(buyersOf(rival), (ownPaceOf(rival, defaults) * buyers) / perSecond)),
+      rivals.map((rival) => Math.min(buyersOf(rival), (allowedPaceOf(rival, defaults) * buyers) / perSecond)),
     );
   }
 
@@ -191,7 +191,7 @@ export class Shop {
 }
 
 /** The highest pace that the settings of a queue's event allow. */
-export function ownPaceOf({ control }: Queue, defaults: Defaults): number {
+export function allowedPaceOf({ control }: Queue, defaults: PaceDefaults): number {
   return Math.min(control.pace ?? defaults.pace ?? Infinity, control.maxPace ?? defaults.maxPace ?? Infinity);
 }
 

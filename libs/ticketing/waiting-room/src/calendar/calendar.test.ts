@@ -74,7 +74,7 @@ class Season {
     const api = this.pick(0, 1);
     const rooms = (this.apis[api] = new Rooms());
     for (const record of this.log) rooms.apply(record);
-    assert.equal(rooms.shop.setting.control.isPaused, this.isPaused);
+    assert.equal(rooms.shopCapacity.setting.control.isPaused, this.isPaused);
     for (const event of this.events) {
       event.readBy(api);
       assert.deepEqual(rooms.of(event.eventId).setting.control, event.control);
@@ -109,7 +109,7 @@ class Season {
     });
     return [
       ...transitions,
-      ...nextRound(rooms.shop, { ...NO_LIMITS, now, seats, maxShoppers: 4, shopPace: 1 }).records,
+      ...nextRound(rooms.shopCapacity, { ...NO_LIMITS, now, seats, maxShoppers: 4, shopPace: 1 }).records,
     ];
   }
 
@@ -237,7 +237,7 @@ class Show {
     const { queue } = this;
     if (queue === undefined) return;
     const isPassedOver =
-      queue.lastRound?.isShopFull && queue.servedAt < this.now && this.season.whole.shop.roundAt! >= this.now;
+      queue.lastRound?.isShopFull && queue.servedAt < this.now && this.season.whole.shopCapacity.roundAt! >= this.now;
     this.starvedTicks = isPassedOver ? this.starvedTicks + 1 : 0;
     if (isPassedOver) this.season.seen.add('a queue waits for another');
     assert(this.starvedTicks <= 2 * this.season.events.length, 'a queue starves');

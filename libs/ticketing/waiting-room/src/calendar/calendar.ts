@@ -52,7 +52,7 @@ export function nextTransition(room: Room, facts: CalendarFacts): QueueRecordOf<
   }
   if (queue.state !== 'lobby') return isUnneeded(room, queue, facts) ? { type: 'Closed', ...step } : null;
   if (period !== 'on-sale') return null;
-  return { type: 'Drawn', ...fields, seed: facts.newSeed(), pollMs: room.shop.maxPollMs(queue) };
+  return { type: 'Drawn', ...fields, seed: facts.newSeed(), pollMs: room.shopCapacity.maxPollMs(queue) };
 }
 
 /** Another process may be selling an event that this one could not load, and a paused queue needs no records. */
@@ -70,8 +70,8 @@ function isUnneeded(room: Room, queue: Queue, { now, threshold }: CalendarFacts)
   if (waiting > 0 || owesAbsentBuyers(room, queue, now)) return false;
   if (queue.admittingMs(now) >= TURN_MS && now - queue.servedAt >= TURN_MS) return true;
   const hasSettled = isOld || (phase === 'admitting' && queue.admittingMs(now) >= CALM_MS);
-  if (isKept || !hasSettled || room.shop.isFull) return false;
-  return sumOf(room.shop.queues.values(), (each) => each.admittedSince(now - CALM_MS)) < threshold;
+  if (isKept || !hasSettled || room.shopCapacity.isFull) return false;
+  return sumOf(room.shopCapacity.queues.values(), (each) => each.admittedSince(now - CALM_MS)) < threshold;
 }
 
 /**

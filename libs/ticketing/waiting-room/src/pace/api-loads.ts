@@ -21,7 +21,7 @@ export class ApiLoads {
   }
 
   /** Any buyer can reach any process, so the weakest and the slowest one decide. */
-  get combined(): Pick<ShopLoad, 'strength' | 'slowPart' | (keyof ShopLoad & keyof ApiLoad)> {
+  get combined(): Pick<ShopLoad, 'strength' | 'slowPart' | 'paceSetting' | (keyof ShopLoad & keyof ApiLoad)> {
     const reports = [...this.#reports.values()];
     const isProviderSlow = reports.some((report) => report.isProviderSlow);
     return {
@@ -30,7 +30,7 @@ export class ApiLoads {
         ...reports.map(({ coreSpeed, coreShare }) => coreSpeed * Math.min(1, reports.length * coreShare)),
       ),
       slowPart: isProviderSlow ? 'provider' : reports.some(({ isSlow }) => isSlow) ? 'api' : null,
-      setPace: reports.find((report) => report.setPace !== undefined)?.setPace ?? null,
+      paceSetting: reports.find((report) => report.setPace !== undefined)?.setPace ?? null,
       workersPerSecond: reports.find((report) => report.workersPerSecond !== undefined)?.workersPerSecond ?? null,
       confirmedPerSecond: reports.find((report) => report.confirmedPerSecond !== null)?.confirmedPerSecond ?? null,
       backlog: Math.max(...reports.map(({ backlog = 0 }) => backlog)),

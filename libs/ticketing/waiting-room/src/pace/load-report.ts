@@ -8,12 +8,12 @@ import { ROUND_MS } from '../queue/queue.ts';
  */
 const SLOW = { lineMs: 300, orderMs: 1300 };
 /** A rehearsed pace keeps the API busy on purpose, so its requests may take this many times as long. */
-const TOLERANCE_OF_SET_PACE = 2;
+const TOLERANCE_WITH_SETTING = 2;
 /** A buyer notices a wait of this length, whether it is for entering the shop or for the workers. */
 export const NOTICEABLE_MS = 2000;
 
 /** What one API process has measured. */
-export interface Readings extends Pick<ApiLoad, 'api' | 'coreShare' | 'coreSpeed' | 'newcomers'> {
+export interface ApiReadings extends Pick<ApiLoad, 'api' | 'coreShare' | 'coreSpeed' | 'newcomers'> {
   readonly lineMs: number;
   readonly orderMs: number;
   /** Buyers who take their turn wait behind all shoppers, so they can be stuck while baskets and orders are quick. */
@@ -31,20 +31,20 @@ export interface Readings extends Pick<ApiLoad, 'api' | 'coreShare' | 'coreSpeed
 
 interface Sale {
   /** The shop's pace from the console or the configuration; null for the automatic one. */
-  readonly setPace: number | null;
+  readonly paceSetting: number | null;
   readonly seatsPerBuyer: number;
 }
 
-export function loadReport(readings: Readings, { setPace, seatsPerBuyer }: Sale): ApiLoad {
+export function loadReport(readings: ApiReadings, { paceSetting, seatsPerBuyer }: Sale): ApiLoad {
   const { lineMs, orderMs, turnMs, provider, workers, ...ofProcess } = readings;
   const toOrders = (seats: number | null): number => (seats ?? 0) / seatsPerBuyer;
-  const tolerance = setPace === null ? 1 : TOLERANCE_OF_SET_PACE;
+  const tolerance = paceSetting === null ? 1 : TOLERANCE_WITH_SETTING;
   return {
     ...ofProcess,
     // With these values, a process of release 0.8.0 keeps a cautious pace.
     utilization: 1,
     machineUtilization: 0,
-    setPace: setPace ?? undefined,
+    setPace: paceSetting ?? undefined,
     isSlow: lineMs > tolerance * SLOW.lineMs || orderMs > tolerance * SLOW.orderMs || turnMs > NOTICEABLE_MS,
     // A known limit of the provider is a pace of its own.
     isProviderSlow: provider.perSecond === Infinity && provider.delayMs > ROUND_MS,

@@ -147,7 +147,7 @@ it('L18: does not take a burst of places for the capacity of an overloaded API',
   const pace = new Pace();
   const load = {
     strength: 1,
-    setPace: 150,
+    paceSetting: 150,
     ordersPerSecond: 90,
     entriesPerSecond: 90,
     shoppingMs: 12_000,
@@ -252,27 +252,27 @@ describe('the reports of the APIs', () => {
   it('L18: start at the pace that the weakest can take its part of, until it dies', () => {
     const weak = { coreShare: 0.25 };
     const queues = [queueAfter([weak]), queueAfter([{}, {}, weak]), queueAfter([{}, {}, weak], [{}, {}])];
-    expect(queues.map(({ rooms }) => rooms.shop.pace.current(null, 0).perSecond)).toEqual([40, 120, 160]);
+    expect(queues.map(({ rooms }) => rooms.shopCapacity.pace.current(null, 0).perSecond)).toEqual([40, 120, 160]);
   });
 
   it('L18: name what any of them waits for, however busy they look', () => {
     const limits = [{}, { isSlow: true }, { isProviderSlow: true }].map(
-      (api) => queueAfter([{}, api]).rooms.shop.pace.current(200, 0).limit,
+      (api) => queueAfter([{}, api]).rooms.shopCapacity.pace.current(200, 0).limit,
     );
     expect(limits).toEqual(['setting', 'api', 'provider']);
   });
 
   it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
     const { rooms } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
-    expect(rooms.shop.pace.lasting(60)).toBeLessThan(0.75 * 60);
+    expect(rooms.shopCapacity.pace.lasting(60)).toBeLessThan(0.75 * 60);
     rooms.apply({ type: 'Controlled', ...fields, eventId: 'date-0', control: { pace: 60 } });
-    expect(rooms.shop.pace.lasting(60)).toBe(60);
+    expect(rooms.shopCapacity.pace.lasting(60)).toBe(60);
   });
 
   it('Q10: let buyers poll as often as the APIs can afford', () => {
     const shops = [[{ coreShare: 0.1 }], [{}], [{}, {}]];
     const queues = shops.map((apis) => queueAfter(apis));
-    expect(queues.map((queue) => pollSchedule(queue.rooms.shop, queue, NO_LIMITS).maxMs)).toEqual([
+    expect(queues.map((queue) => pollSchedule(queue.rooms.shopCapacity, queue, NO_LIMITS).maxMs)).toEqual([
       59_000, 14_000, 11_500,
     ]);
   });

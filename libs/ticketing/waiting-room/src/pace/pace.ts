@@ -29,7 +29,7 @@ export interface ShopLoad extends WorkerLoad {
   /** What requests are waiting for, if anything. */
   readonly slowPart: 'api' | 'provider' | null;
   /** The pace from the console or the configuration; null for the automatic one. */
-  readonly setPace: number | null;
+  readonly paceSetting: number | null;
   /** Recent entries of admitted buyers into the shop. */
   readonly entriesPerSecond: number;
   /** How many places the queues have had so far. */
@@ -91,7 +91,7 @@ export class Pace {
     this.#arrivalsPerSecond = (places - previous.places) / seconds;
     this.#served = ENTRY_SHARE * load.entriesPerSecond + (1 - ENTRY_SHARE) * load.ordersPerSecond;
     this.workers.adjust(load);
-    this.#brake.adjust({ seconds, slowPart, served: this.#served, wanted: this.#wanted(load.setPace).perSecond });
+    this.#brake.adjust({ seconds, slowPart, served: this.#served, wanted: this.#wanted(load.paceSetting).perSecond });
   }
 
   #wanted(setting: number | null): LimitedPace {

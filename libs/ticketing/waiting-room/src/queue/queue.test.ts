@@ -97,7 +97,7 @@ describe('a queue', () => {
     const queue = replay(...three, admitted(1, 3), ordered('ann', 'a'), { ...ordered('bob', 'b'), at: 3000 });
     const rateAt = (at: number) => {
       queue.rooms.apply({ type: 'Present', ...fields, at, numbers: [] });
-      return queue.rooms.shop.purchases.ordersPerSecond;
+      return queue.rooms.shopCapacity.purchases.ordersPerSecond;
     };
     expect([4000, 6000, 9000].map(rateAt)).toEqual([0.4, 0.2, 0]);
     expect([0, 2000, 61_000].map((now) => queue.admittedPerSecond(now))).toEqual([3, 1, 0]);
@@ -192,7 +192,7 @@ function simulate(
   const numbers = Array.from({ length: buyers }, (_, index) => index + 1);
   const queue = replay(opened, ...numbers.map((number) => joined(`b${number}`)));
   // The rush of their arrival is over when the first round begins.
-  queue.rooms.shop.pace.adjust({ ...load, now: -1000, places: buyers } as never);
+  queue.rooms.shopCapacity.pace.adjust({ ...load, now: -1000, places: buyers } as never);
   const turns: { second: number; number: number }[] = [];
   for (let second = 0; second < options.seconds; second += 1) {
     const now = second * (options.msPerRound ?? 1000);
@@ -323,7 +323,7 @@ describe('the operator’s limit', () => {
       '{"type":"Present","eventId":"gala","queueId":1,"at":0,"numbers":[],"load":{"api":"a","coreShare":0.5,"coreSpeed":0.5,"utilization":0.1,"machineUtilization":0.1,"isSlow":false,"isProviderSlow":false,"confirmedPerSecond":null}}',
     ];
     const { control, rooms } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
-    expect([control, rooms.shop.pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
+    expect([control, rooms.shopCapacity.pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
   });
 
   it('Q12: keeps an empty queue open until its last turn has ended', () => {

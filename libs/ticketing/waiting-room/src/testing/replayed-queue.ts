@@ -47,6 +47,6 @@ export function nextStep(queue: ReplayedQueue, { seats, threshold = 0, ...facts 
     maxPerAddress: 0,
     newSeed: String,
   };
-  const { records } = nextRound(room.shop, { ...NO_LIMITS, ...facts, seats: new Map([[queue, seats]]) });
+  const { records } = nextRound(room.shopCapacity, { ...NO_LIMITS, ...facts, seats: new Map([[queue, seats]]) });
   return nextTransition(room, calendar) ?? records[0] ?? null;
 }

@@ -7,7 +7,7 @@ import type { ApiLoad, PaceLimit } from '@seatlog/booking';
 import type { Queue } from '../queue/queue.ts';
 import { Rooms } from '../rooms.ts';
 import { sumOf } from '../admission/shares.ts';
-import type { Defaults } from '../admission/shop-capacity.ts';
+import type { PaceDefaults } from '../admission/shop-capacity.ts';
 import { speedOfWorkers } from '../pace/worker-speed.ts';
 import { type Step, TICK_MS, VirtualApi, VirtualWorker } from './virtual-shop.ts';
 
@@ -96,7 +96,7 @@ export class VirtualSale {
   readonly #api = new VirtualApi();
   readonly #workers: VirtualWorker[] = [];
   readonly #due = new Map<number, (() => void)[]>();
-  readonly #defaults: Defaults;
+  readonly #defaults: PaceDefaults;
   #now = 0;
   #arrived = 0;
 
@@ -173,7 +173,7 @@ export class VirtualSale {
   }
 
   #fieldsOf({ queue }: Hall): { eventId: string; queueId: number; at: number; pollMs: number } {
-    return { eventId: queue.eventId, queueId: 0, at: this.#now, pollMs: this.rooms.shop.maxPollMs(queue) };
+    return { eventId: queue.eventId, queueId: 0, at: this.#now, pollMs: this.rooms.shopCapacity.maxPollMs(queue) };
   }
 
   /** Returns the event of the next fan, which is the one that is furthest below its share. */
@@ -191,7 +191,7 @@ export class VirtualSale {
     const fans = Array.from({ length: early }, (_, fan) => ({ hall: this.#chooseHall(), sessionId: `early ${fan}` }));
     for (const { hall, sessionId } of fans)
       this.rooms.apply({ type: 'Joined', ...this.#fieldsOf(hall), sessionId, earlyFrom: 'home' });
-    const maxMs = this.rooms.shop.maxPollMs(this.queue);
+    const maxMs = this.rooms.shopCapacity.maxPollMs(this.queue);
     for (const hall of this.halls) this.rooms.apply({ type: 'Drawn', ...this.#fieldsOf(hall), seed: `${seed}` });
     for (const { hall, sessionId } of fans) {
       const fan = { hall, sessionId, number: hall.queue.placeOf(sessionId, 0)?.number ?? 0 };
@@ -217,7 +217,7 @@ export class VirtualSale {
 
   #sleep(fan: Fan): void {
     const { queue } = fan.hall;
-    const { minMs, maxMs, msPerPlace } = pollSchedule(this.rooms.shop, queue, this.#defaults);
+    const { minMs, maxMs, msPerPlace } = pollSchedule(this.rooms.shopCapacity, queue, this.#defaults);
     const ms = Math.min(maxMs, Math.max(minMs, queue.ahead(fan.number) * msPerPlace));
     this.#after((ms / 1000) * this.#between(0.8, 1), () => this.#request('poll', () => this.#wake(fan)));
   }
@@ -285,7 +285,10 @@ export class VirtualSale {
       provider: { perSecond: Infinity, delayMs: 0 },
       workers: { reportedPerSecond: speedOfWorkers(reports), confirmedPerSecond, backlog, drainMs },
     };
-    return loadReport(readings, { setPace: this.rooms.shop.setPace(this.#defaults), seatsPerBuyer: perBuyer });
+    return loadReport(readings, {
+      paceSetting: this.rooms.shopCapacity.paceSetting(this.#defaults),
+      seatsPerBuyer: perBuyer,
+    });
   }
 
   #round(): void {
@@ -304,7 +307,8 @@ export class VirtualSale {
       }),
     );
     const limits = { ...this.#defaults, paymentsPerSecond: Infinity, paymentDelayMs: 0, maxShoppers: 15_000 };
-    for (const record of nextRound(this.rooms.shop, { now, seats, areOrdersFailing: false, ...limits }).records) {
+    for (const record of nextRound(this.rooms.shopCapacity, { now, seats, areOrdersFailing: false, ...limits })
+      .records) {
       this.rooms.apply(record);
       const hall = this.halls.find(({ queue }) => queue.eventId === record.eventId);
       for (const number of record.numbers ?? []) hall?.admittedAt.set(number, now);
