@@ -1,8 +1,9 @@
 /** A round: how many buyers the shop admits in one second, and from which queues (Q5, Q14). Pure. */
 import type { PaceLimit, QueueRecordOf } from '@seatlog/booking';
 import { type LimitedPace, lowest } from '../pace/limited-pace.ts';
+import { ROUND_MS } from '../pace/pace.ts';
 import { SHOPPING_MS } from '../pace/purchases.ts';
-import { type Queue, ROUND_MS } from '../queue/queue.ts';
+import type { Queue } from '../queue/queue.ts';
 import { divideTurns, fairShare, sumOf } from './shares.ts';
 import { type PaceDefaults, allowedPaceOf, type ShopCapacity } from './shop-capacity.ts';
 import { type SeatCounts, type Supply, supplyOf } from './seat-supply.ts';

@@ -1,6 +1,6 @@
 /** When the shop counts as slow. The API and the virtual sale both turn what they measure into a report here. Pure. */
 import type { ApiLoad } from '@seatlog/booking';
-import { ROUND_MS } from '../queue/queue.ts';
+import { ROUND_MS } from './pace.ts';
 
 /**
  * The API is slow if a basket or an order waits longer in its line, or if the 95th percentile of orders takes longer

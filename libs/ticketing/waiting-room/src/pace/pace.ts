@@ -9,6 +9,8 @@ import { Brake } from './brake.ts';
 import { type LimitedPace, lowest } from './limited-pace.ts';
 import { WorkerLimit, type WorkerLoad } from './worker-limit.ts';
 
+/** The shop admits buyers in rounds of this length. */
+export const ROUND_MS = 1000;
 /** The automatic pace of APIs with a whole fast core, before they have shown that they can take more. */
 const START_PACE = 160;
 /** The strength of APIs that have not measured their core. */

@@ -15,6 +15,7 @@
 import { ApiLoads } from '../pace/api-loads.ts';
 import { Lobby } from './lobby.ts';
 import { LogClock } from '../log-clock.ts';
+import { ROUND_MS } from '../pace/pace.ts';
 import { PaceHistory } from '../pace/pace-history.ts';
 import { goneMs, maxPollMs } from './presence.ts';
 import type { Purchases } from '../pace/purchases.ts';
@@ -30,7 +31,6 @@ export const NO_SHOW_MS = 30_000;
 export const OLD_QUEUE_MS = 12 * 3_600_000;
 export const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
-export const ROUND_MS = 1000;
 
 /** `selling` includes pauses, and the time in which the last seats are in baskets. */
 export type QueueState = 'lobby' | 'selling' | 'sold-out';
