@@ -25,6 +25,13 @@ const labLayers = {
   server: ['engine', 'levels', 'report', 'lab'],
 };
 
+/** Parts of libraries whose folders, like those of the apps, may not import each other in a circle. */
+const sortedLibraries = [
+  'libs/kafka/client/src/consumer',
+  'libs/platform/service/src',
+  'libs/ticketing/waiting-room/src',
+];
+
 const root = import.meta.dirname;
 const readManifest = (folder) => JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
 const projects = readManifest('.')
@@ -85,7 +92,7 @@ const projectRules = projects.flatMap((project) => {
 });
 
 /**
- * Forbids each import between two folders of an app that lies on a circle. The folder rules of dependency-cruiser cannot
+ * Forbids each import between two folders of `sources` that lies on a circle. The folder rules of dependency-cruiser cannot
  * leave out tests, so this reads the imports itself. The pages are not sorted into such folders.
  */
 function folderRulesOf(sources) {
@@ -120,6 +127,7 @@ export default {
   forbidden: [
     ...projectRules,
     ...fs.globSync('apps/*/src', { cwd: root, exclude: ['apps/web'] }).flatMap(folderRulesOf),
+    ...sortedLibraries.flatMap(folderRulesOf),
     {
       name: 'checkout-stands-alone',
       comment: 'The checkout can be copied without the rest of the API, which plugs into its ports.',
