@@ -38,7 +38,7 @@ export function Summary() {
           ))}
         </Table>
         <p class="quiet">
-          <code>docs/reference/deviations.md</code> lists all differences between Seatlog and Apache Kafka.
+          <code>docs/reference/deviations.md</code> lists the differences between Seatlog and Apache Kafka.
         </p>
       </Section>
       <Section title="Try both checksums">
