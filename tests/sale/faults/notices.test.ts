@@ -1,7 +1,7 @@
 // @module-tag long
 /** `MOVED_ORDERS=5000` moves an event of that size. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CatalogueRepository, openDatabase } from '@seatlog/booking-database';
+import { applyEventDefinitions, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
 import { expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
@@ -61,7 +61,7 @@ it(`E19: each of ${orders} buyers gets one notice of a move despite kills and an
   const database = openDatabase({ url: stack.endpoints.databaseUrl, applicationName: 'test' });
   const catalogue = new CatalogueRepository(database);
   const details = { ...(await catalogue.readEvent(eventId))!, startsAt: new Date('2999-05-05T19:30:00Z') };
-  await catalogue.applyEventDefinitions([{ details, hall: await catalogue.readHall(eventId) }]);
+  await applyEventDefinitions(database, [{ details, hall: await catalogue.readHall(eventId) }]);
   await database.destroy();
   const movedAt = performance.now();
   await Promise.all([restartVictim(stack, 'outbox-relay'), restartVictim(stack, 'reservation-worker')]);

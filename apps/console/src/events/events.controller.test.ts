@@ -1,7 +1,8 @@
 // @module-tag long
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { CatalogueRepository, migrate, openDatabase, readEvent } from '@seatlog/booking-database';
+import { migrate, openDatabase, readEvent } from '@seatlog/booking-database';
+import { DATABASE } from '@seatlog/booking-database/nest';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { testServices } from '@seatlog/test-services';
 import { expect, it } from 'vitest';
@@ -19,7 +20,7 @@ it('E1: previews an upload, and stores it only for an operator and without probl
     open.destroy(),
   );
   const providers = [
-    { provide: CatalogueRepository, useValue: new CatalogueRepository(database) },
+    { provide: DATABASE, useValue: database },
     { provide: CONFIGURATION, useValue: { OPERATOR_SECRET } },
   ];
   const module = await Test.createTestingModule({ controllers: [EventsController], providers }).compile();

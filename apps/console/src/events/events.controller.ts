@@ -1,5 +1,6 @@
-import { Body, Controller, HttpCode, Post, UseGuards } from '@nestjs/common';
-import { CatalogueRepository } from '@seatlog/booking-database';
+import { Body, Controller, HttpCode, Inject, Post, UseGuards } from '@nestjs/common';
+import { applyEventDefinitions, type BookingDatabase } from '@seatlog/booking-database';
+import { DATABASE } from '@seatlog/booking-database/nest';
 import { formatProblem } from '@seatlog/event-files';
 import { createSeatingPlan } from '@seatlog/seating-plans';
 import type { EventOutcome, EventPreview, EventUpload } from '@seatlog/contracts';
@@ -23,14 +24,14 @@ const uploadSchema = z.object({
 @Controller('api/events')
 @UseGuards(OperatorGuard)
 export class EventsController {
-  constructor(private readonly catalogue: CatalogueRepository) {}
+  constructor(@Inject(DATABASE) private readonly database: BookingDatabase) {}
 
   @Post('preview')
   @HttpCode(200)
   async preview(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventPreview> {
     const { event, ...read } = readUpload(upload);
     if (event === null) return { ...read, dryRun: null, plan: null };
-    const [dryRun = null] = await this.catalogue.applyEventDefinitions([event], { dryRun: true });
+    const [dryRun = null] = await applyEventDefinitions(this.database, [event], { dryRun: true });
     const { details, hall } = event;
     return { ...read, dryRun, plan: createSeatingPlan({ ...details, sections: hall.sections, revision: 0 }, hall) };
   }
@@ -43,7 +44,7 @@ export class EventsController {
     // Otherwise the prices of the proposal would go on sale unseen.
     if (eventFile.isProposed && upload.text === undefined) throw invalid('The upload has no event file.');
     if (event === null) throw invalid(`${problems.map(formatProblem).join('.\n')}.`);
-    const [result] = await this.catalogue.applyEventDefinitions([event]);
+    const [result] = await applyEventDefinitions(this.database, [event]);
     if (result !== undefined && result.outcome !== 'refused') return result;
     const detail = `The file is refused: ${result?.refusals.join('; ')}.`;
     throw new ProblemException(409, { code: 'EVENT_REFUSED', detail, hint: UNCHANGED });

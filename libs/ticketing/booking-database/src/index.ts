@@ -43,12 +43,9 @@ export { PastEvents } from './past-events.ts';
 export {
   createTicketingTopics,
   DEFAULT_PARTITIONS,
-  demoEvent,
-  EventRefusedError,
-  putEventsOnSale,
-  putOnSale,
   ticketingTopics,
 } from './provisioning.ts';
+export { demoEvent, EventRefusedError, putEventsOnSale, putOnSale } from './put-on-sale.ts';
 export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './statements/after-log-loss.ts';
 export type { EventOutcome } from '@seatlog/contracts';
 export { type ApplyProgress, applyEventDefinitions } from './statements/apply-event-definitions.ts';

@@ -1,4 +1,4 @@
-/** What must exist before the first sale, besides the schema: the topics and an event. All functions are idempotent. */
+/** The topics that must exist before the first sale. Creating them is idempotent. */
 import {
   eventStatistics,
   paymentEvents,
@@ -10,22 +10,12 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
-import type { EventOutcome } from '@seatlog/contracts';
 import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/kafka-client';
-import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { createTopic } from './create-topic.ts';
-import { type BookingDatabase, openDatabase } from './database.ts';
 import { QUEUE_RETENTION_MS, upgradeQueueRetention } from './queue-retention.ts';
-import { applyEventDefinitions, type DefinitionOptions } from './statements/apply-event-definitions.ts';
-import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
 
 /** Partitions of the event topics. Also the maximum number of workers in a group that can share the work. */
 export const DEFAULT_PARTITIONS = 6;
-/** Inserting the seats of a stadium takes much longer than the statements of a sale. */
-const SEED_TIMEOUT_MS = 120_000;
-
-/** The event of the demo that ghost buyers and the smoke sale use. */
-export const demoEvent = { eventId: 'spring-gala' } as const;
 
 /** With three replicas, the loss of one neither stops the sale nor loses acknowledged records. */
 export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_PARTITIONS): readonly NewTopic[] {
@@ -71,34 +61,4 @@ export async function createTicketingTopics(
   const results = await Promise.allSettled(topics.map((topic) => createTopic(admin, topic, warn)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   await upgradeQueueRetention(admin, warn);
-}
-
-/** Creates a generated test event, unless it exists. Requires the schema. */
-export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
-  await using database = openForSeeding(databaseUrl);
-  return await seedEvent(database, event);
-}
-
-export class EventRefusedError extends Error {
-  override readonly name = 'EventRefusedError';
-}
-
-/** Like `applyEventDefinitions`, but throws an `EventRefusedError` for a change that would harm buyers. Requires the schema. */
-export async function putEventsOnSale(
-  databaseUrl: string,
-  events: readonly (EventDefinition | PackedEvent)[],
-  options: DefinitionOptions = {},
-): Promise<EventOutcome[]> {
-  if (events.length === 0) return [];
-  await using database = openForSeeding(databaseUrl);
-  const results = await applyEventDefinitions(database, events, options);
-  const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
-    ofEvent.map((refusal) => `${eventId}: ${refusal}`),
-  );
-  if (refusals.length > 0) throw new EventRefusedError(refusals.join('\n'));
-  return results;
-}
-
-function openForSeeding(url: string): BookingDatabase {
-  return openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
 }

@@ -1,14 +1,18 @@
 /** The services' access to the database, by subject. Each method is a function in `statements/`, which documents it. */
 import { repositoryOf } from './repository-of.ts';
 import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './statements/after-log-loss.ts';
-import { applyEventDefinitions } from './statements/apply-event-definitions.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
 import { auditEvent, findRecorded, findReservedEvents } from './statements/audit-event.ts';
+import {
+  cancelEvent,
+  cancelEventOfRefund,
+  cancelOrders,
+  findLiveOrders,
+  findOrdersOfCancelledEvents,
+} from './statements/cancel-orders.ts';
 import { correctFutureTimes, readAgreedTime, readDatabaseTime } from './statements/clocks.ts';
 import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './statements/dead-letters.ts';
-import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
 import { isDiskFull } from './statements/is-disk-full.ts';
-import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './statements/token-secrets.ts';
 import {
   allowForAppendTime,
   claimOutbox,
@@ -18,37 +22,8 @@ import {
   postponeOutbox,
   unexplainedBacklog,
 } from './statements/outbox.ts';
-import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './statements/parked-records.ts';
-import {
-  findEventsWithSales,
-  findSeats,
-  readCatalogueDigest,
-  readEvent,
-  readEvents,
-  readHall,
-  readLiveReservations,
-  readLogo,
-  readReservationStatuses,
-  readReservedSeats,
-  readSeats,
-} from './statements/read-catalogue.ts';
 import { readPackedHalls } from './statements/packed-halls.ts';
-import { findRecordedOrders, readOrder, readOrderStates } from './statements/read-order.ts';
-import { readOrderTimes } from './statements/read-order-times.ts';
-import { readSale } from './statements/read-sale.ts';
-import { readSessionOrders } from './statements/read-session-orders.ts';
-import { readSeatStates } from './statements/read-seat-states.ts';
-import { pruneInbox, recordRefunds } from './statements/record-refunds.ts';
-import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
-import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
-import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
-import {
-  cancelEvent,
-  cancelEventOfRefund,
-  cancelOrders,
-  findLiveOrders,
-  findOrdersOfCancelledEvents,
-} from './statements/cancel-orders.ts';
+import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './statements/parked-records.ts';
 import {
   claimPayments,
   closePayment,
@@ -64,15 +39,39 @@ import {
   wakePaymentsOfOrders,
 } from './statements/payments.ts';
 import {
+  findEventsWithSales,
+  findSeats,
+  readCatalogueDigest,
+  readEvent,
+  readEvents,
+  readHall,
+  readLiveReservations,
+  readLogo,
+  readReservationStatuses,
+  readReservedSeats,
+  readSeats,
+} from './statements/read-catalogue.ts';
+import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
+import {
   paymentBacklog,
   readCancellation,
   readEventMoney,
   readPayment,
   readPaymentsOfOrder,
 } from './statements/read-money.ts';
+import { findRecordedOrders, readOrder, readOrderStates } from './statements/read-order.ts';
+import { readOrderTimes } from './statements/read-order-times.ts';
+import { readSale } from './statements/read-sale.ts';
+import { readSeatStates } from './statements/read-seat-states.ts';
+import { readSessionOrders } from './statements/read-session-orders.ts';
 import { findOrphans, wakeUnsettledCurrentPayments, wakeUnsettledPayments } from './statements/reconcile-payments.ts';
+import { pruneInbox, recordRefunds } from './statements/record-refunds.ts';
+import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
+import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
+import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
 import { readStuckPayments } from './statements/stuck-payments.ts';
 import { announceStalls, readFailing, readStalls, readWrongClocks } from './statements/stuck-work.ts';
+import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './statements/token-secrets.ts';
 
 /** Orders and their seats, from the decision to the cancellation. */
 export class OrderRepository extends repositoryOf({
@@ -106,7 +105,6 @@ export class OrderRepository extends repositoryOf({
 
 /** Events, their halls, and the state of their seats. */
 export class CatalogueRepository extends repositoryOf({
-  applyEventDefinitions,
   readCatalogueDigest,
   readEvents,
   readEvent,

@@ -1,0 +1,42 @@
+/** Stores the events with which a shop starts. All functions are idempotent. */
+import type { EventOutcome } from '@seatlog/contracts';
+import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
+import { type BookingDatabase, openDatabase } from './database.ts';
+import { applyEventDefinitions, type DefinitionOptions } from './statements/apply-event-definitions.ts';
+import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
+
+/** Inserting the seats of a stadium takes much longer than the statements of a sale. */
+const SEED_TIMEOUT_MS = 120_000;
+
+/** The event of the demo that ghost buyers and the smoke sale use. */
+export const demoEvent = { eventId: 'spring-gala' } as const;
+
+/** Creates a generated test event, unless it exists. Requires the schema. */
+export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
+  await using database = openForSeeding(databaseUrl);
+  return await seedEvent(database, event);
+}
+
+export class EventRefusedError extends Error {
+  override readonly name = 'EventRefusedError';
+}
+
+/** Like `applyEventDefinitions`, but throws an `EventRefusedError` for a change that would harm buyers. Requires the schema. */
+export async function putEventsOnSale(
+  databaseUrl: string,
+  events: readonly (EventDefinition | PackedEvent)[],
+  options: DefinitionOptions = {},
+): Promise<EventOutcome[]> {
+  if (events.length === 0) return [];
+  await using database = openForSeeding(databaseUrl);
+  const results = await applyEventDefinitions(database, events, options);
+  const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
+    ofEvent.map((refusal) => `${eventId}: ${refusal}`),
+  );
+  if (refusals.length > 0) throw new EventRefusedError(refusals.join('\n'));
+  return results;
+}
+
+function openForSeeding(url: string): BookingDatabase {
+  return openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
+}
