@@ -7,8 +7,9 @@
  * the same reservations into the same empty table, in transactions of 100 and 1,000 rows, interleaved. CPU time is the
  * sum of the server process and this process. Prints a table and a JSON line.
  */
-import { migrate, openDatabase, writeLedger } from '@seatlog/booking-database';
+import { openDatabase, writeLedger } from '@seatlog/booking-database';
 import { query, startPostgres } from '@seatlog/local-stack';
+import { migrate } from '@seatlog/provisioning';
 import { timed } from './broker/process-cpu.ts';
 import { type Contender, type ContenderName, copy, singles, unnest } from './database/contenders.ts';
 import { toLedgerChanges, makeRows, type InsertedReservation } from './database/rows.ts';

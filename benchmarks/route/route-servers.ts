@@ -3,8 +3,8 @@
  * each of the two servers.
  */
 import { formatSeatId } from '@seatlog/booking';
-import { createTicketingTopics, migrate, putOnSale } from '@seatlog/booking-database';
 import { buildApps, startApp, startBroker, startPostgres, startRedis } from '@seatlog/local-stack';
+import { createTicketingTopics, migrate, putOnSale } from '@seatlog/provisioning';
 import { startChild } from '../broker/child.ts';
 
 export interface ServerUnderTest {

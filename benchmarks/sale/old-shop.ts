@@ -1,7 +1,8 @@
 /** Builds the database of a theatre that has been selling for years. The records of its orders have left the log. */
 import path from 'node:path';
-import { migrate, openDatabase, readEvents, readPackedHalls } from '@seatlog/booking-database';
+import { openDatabase, readEvents, readPackedHalls } from '@seatlog/booking-database';
 import { query, startPostgres } from '@seatlog/local-stack';
+import { migrate } from '@seatlog/provisioning';
 import { type Sale, type SaleOptions, startSale } from './sale.ts';
 
 export const SEATS_PER_EVENT = 2000;

@@ -2,9 +2,10 @@
 /** A copy of the checkout, with the changes that docs/reference/extending.md describes. */
 import * as fs from 'node:fs';
 import { join, relative } from 'node:path';
-import { isOwnMigration, migrate, readMigrations } from '@seatlog/booking-database';
+import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
+import { migrate } from '@seatlog/provisioning';
 import { testServices } from '@seatlog/test-services';
 import { readRunningStack } from '@seatlog/ticketing-stack';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

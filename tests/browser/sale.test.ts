@@ -1,9 +1,9 @@
 // @module-tag long
 /** The pages with the real services. All tests share one stack, and each has its own event. */
 import { Journal } from '@seatlog/audit';
-import { putEventsOnSale } from '@seatlog/booking-database';
 import { parseEvent } from '@seatlog/event-files';
 import { freePort, SilentRelay, until } from '@seatlog/local-stack';
+import { putEventsOnSale } from '@seatlog/provisioning';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -9,7 +9,6 @@ import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { demoEvent } from '@seatlog/booking-database';
 import { appOf, shopServices } from '@seatlog/contracts';
 import { type Admin, createClient, type NewAcl, securityFromEnvironment } from '@seatlog/kafka-client';
 import {
@@ -23,6 +22,7 @@ import {
   startApp,
   startBroker,
 } from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/provisioning';
 import { testServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';

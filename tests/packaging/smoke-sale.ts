@@ -1,6 +1,6 @@
-import { demoEvent } from '@seatlog/booking-database';
 import { runSmoke } from '@seatlog/demo';
 import { print } from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/provisioning';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Variables } from './compose-project.ts';
 

@@ -13,11 +13,12 @@ import {
   type ReservationEvent,
   reservationEvents,
 } from '@seatlog/booking';
-import { applyReservationEvents, migrate, openDatabase, putOnSale } from '@seatlog/booking-database';
+import { applyReservationEvents, openDatabase } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { query } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { migrate, putOnSale } from '@seatlog/provisioning';
 import { RestoreWatch } from '@seatlog/recovery';
 import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';

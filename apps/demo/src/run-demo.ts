@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
 import { claimPort, CommandError, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/provisioning';
 import {
   type BrowserUrls,
   externalServices,
@@ -11,7 +12,6 @@ import {
   startTicketing,
   type TicketingOptions,
 } from '@seatlog/ticketing-stack';
-import { demoEvent } from '@seatlog/booking-database';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { errorMessage } from '@seatlog/runtime';
 import type { Simulated } from '@seatlog/view-contracts';

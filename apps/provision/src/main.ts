@@ -6,16 +6,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withPublicChecks } from '@seatlog/booking/public-shop';
+import { openDatabase } from '@seatlog/booking-database';
+import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
 import {
-  createTicketingTopics,
   type ApplyProgress,
+  createTicketingTopics,
   DEFAULT_PARTITIONS,
   migrate,
-  openDatabase,
   putEventsOnSale,
   readProvisioning,
-} from '@seatlog/booking-database';
-import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
+} from '@seatlog/provisioning';
 import { errorMessage, retry } from '@seatlog/runtime';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';

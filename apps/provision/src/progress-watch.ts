@@ -1,4 +1,4 @@
-import type { ProvisioningActivity } from '@seatlog/booking-database';
+import type { ProvisioningActivity } from '@seatlog/provisioning';
 import { errorMessage } from '@seatlog/runtime';
 
 const REPORT_EVERY_MS = 10_000;

@@ -3,13 +3,7 @@
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ReservationEvent, reservationEvents, seatReturnedEvents } from '@seatlog/booking';
-import {
-  applyEventDefinitions,
-  CatalogueRepository,
-  DeadLetterRepository,
-  openDatabase,
-  OrderRepository,
-} from '@seatlog/booking-database';
+import { CatalogueRepository, DeadLetterRepository, openDatabase, OrderRepository } from '@seatlog/booking-database';
 import {
   backUp,
   cancelled,
@@ -25,6 +19,7 @@ import {
 import { createClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { gapsOf, GroupOffsets, PositionRepository, RestoreWatch, StoredPositions, workersOf } from '@seatlog/recovery';
 import { createLogger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';

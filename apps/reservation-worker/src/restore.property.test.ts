@@ -28,7 +28,6 @@ import {
   seatReturnedEvents,
 } from '@seatlog/booking';
 import {
-  applyEventDefinitions,
   CatalogueRepository,
   ContactRepository,
   DeadLetterRepository,
@@ -37,6 +36,7 @@ import {
   TicketRepository,
 } from '@seatlog/booking-database';
 import { type DatabaseFixture, databaseFixture, eventFile, snapshotOf } from '@seatlog/booking-database/testing';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { PositionRepository } from '@seatlog/recovery';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { connectRedis, type RedisClient, SeatLock } from '@seatlog/seat-lock';

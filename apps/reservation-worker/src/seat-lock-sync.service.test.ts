@@ -6,13 +6,8 @@ import {
   type ReservationEvent,
   type SeatUpdate,
 } from '@seatlog/booking';
-import {
-  applyReservationEvents,
-  CatalogueRepository,
-  migrate,
-  openDatabase,
-  seedEvent,
-} from '@seatlog/booking-database';
+import { applyReservationEvents, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
+import { migrate, seedEvent } from '@seatlog/provisioning';
 import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { SeatLock, SeatLockError } from '@seatlog/seat-lock';

@@ -14,17 +14,11 @@ import {
   seatStates,
   SoldSeats,
 } from '@seatlog/booking';
-import {
-  applyReservationEvents,
-  CatalogueRepository,
-  type EventToSeed,
-  migrate,
-  openDatabase,
-  putOnSale,
-} from '@seatlog/booking-database';
+import { applyReservationEvents, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { readCompacted } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
+import { type EventToSeed, migrate, putOnSale } from '@seatlog/provisioning';
 import { RestoreWatch } from '@seatlog/recovery';
 import { type TestServices, testServices } from '@seatlog/test-services';
 import { SeatLock } from '@seatlog/seat-lock';

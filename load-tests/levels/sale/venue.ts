@@ -1,7 +1,7 @@
 import { eventIdOf, formatSeatId } from '@seatlog/booking';
-import type { EventToSeed, SectionToSeed } from '@seatlog/booking-database';
 import { readEventFile } from '@seatlog/event-files';
 import { CommandError } from '@seatlog/local-stack';
+import type { EventToSeed, SectionToSeed } from '@seatlog/provisioning';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 
 /** In a tour, `event` is the first date, and the seats are those of all dates. */

@@ -1,6 +1,7 @@
 /** The rows of a database as JSON, because the PostgreSQL of the demo comes without pg_dump. */
-import { migrate, readMigrations } from '@seatlog/booking-database';
+import { readMigrations } from '@seatlog/booking-database';
 import { query } from '@seatlog/local-stack';
+import { migrate } from '@seatlog/provisioning';
 import pg from 'pg';
 
 type Row = Readonly<Record<string, unknown>>;

@@ -7,11 +7,12 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { type EventOutcome, migrate, putEventsOnSale } from '@seatlog/booking-database';
+import type { EventOutcome } from '@seatlog/booking-database';
 import { readDemoEvents, readEventFile } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
 import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
+import { migrate, putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { HallLayout } from '@seatlog/seating-plans';
 import { testServices } from '@seatlog/test-services';

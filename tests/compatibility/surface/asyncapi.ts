@@ -1,7 +1,7 @@
 /** Generates the AsyncAPI document from the schemas of the records and from the table of the services. */
 import { recordFormats } from '@seatlog/booking';
-import { ticketingTopics } from '@seatlog/booking-database';
 import { shopServices } from '@seatlog/contracts';
+import { ticketingTopics } from '@seatlog/provisioning';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { readText } from '../../repository/compose-file.ts';

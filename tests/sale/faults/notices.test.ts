@@ -1,8 +1,9 @@
 // @module-tag long
 /** `MOVED_ORDERS=5000` moves an event of that size. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { applyEventDefinitions, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
+import { CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
 import { CardBuyers } from './card-buyers.ts';

@@ -5,8 +5,9 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { migrate, putOnSale, readMigrations } from '@seatlog/booking-database';
+import { readMigrations } from '@seatlog/booking-database';
 import { query, repositoryRoot } from '@seatlog/local-stack';
+import { migrate, putOnSale } from '@seatlog/provisioning';
 import { testServices } from '@seatlog/test-services';
 import { describe, expect, it, onTestFinished } from 'vitest';
 

@@ -19,8 +19,8 @@ import {
   startApp,
   until,
 } from '@seatlog/local-stack';
+import { putOnSale } from '@seatlog/provisioning';
 import { type Stack, type StackEndpoints, startTicketing, type TicketingOptions } from '@seatlog/ticketing-stack';
-import { putOnSale } from '@seatlog/booking-database';
 import { configureSimulator, type SimulatorSettings } from '@seatlog/payments';
 import pg from 'pg';
 import {

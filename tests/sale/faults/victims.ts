@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createTicketingTopics } from '@seatlog/booking-database';
 import { backUp } from '@seatlog/booking-database/testing';
+import { createTicketingTopics } from '@seatlog/provisioning';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { ProcessExit } from '@seatlog/local-stack';
 import type { ProcessName, SaleStack } from './sale-stack.ts';

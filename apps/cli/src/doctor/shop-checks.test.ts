@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { DEMO_EVENT_IDS, eventFaults } from '@seatlog/booking/public-shop';
-import { applyEventDefinitions } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
 import { readDemoEvents } from '@seatlog/event-files';
 import { startSimulator } from '@seatlog/payments/simulator';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { testRedis } from '@seatlog/test-services';
 import { SMTPServer } from 'smtp-server';
 import { expect, it } from 'vitest';

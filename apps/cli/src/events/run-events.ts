@@ -2,15 +2,12 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { eventIdSchema } from '@seatlog/booking';
 import {
-  type ApplyProgress,
-  type EventOutcome,
-  applyEventDefinitions,
   type CatalogueEvent,
   countSeats,
+  type EventOutcome,
   readEvents,
   readHall,
   readLogo,
-  summarizeEvent,
 } from '@seatlog/booking-database';
 import { NoDemoError } from '@seatlog/demo';
 import {
@@ -24,6 +21,7 @@ import {
   checkPlan,
   starterEvent,
 } from '@seatlog/event-files';
+import { applyEventDefinitions, type ApplyProgress, summarizeEvent } from '@seatlog/provisioning';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';

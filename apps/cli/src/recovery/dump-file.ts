@@ -1,11 +1,6 @@
 /** Reads an archive of pg_dump. It may be of a whole database, of which only the shop's tables are used. */
-import {
-  isOwnMigration,
-  MigrationError,
-  type MigrationPlan,
-  planMigrations,
-  readMigrations,
-} from '@seatlog/booking-database';
+import { isOwnMigration, MigrationError, readMigrations } from '@seatlog/booking-database';
+import { type MigrationPlan, planMigrations } from '@seatlog/provisioning';
 import { describeObject, objectsAfter, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { OperationError } from '@seatlog/runtime';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';

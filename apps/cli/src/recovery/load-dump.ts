@@ -7,7 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { END_WITH_CLIENT, isOwnMigration } from '@seatlog/booking-database';
+import { isOwnMigration } from '@seatlog/booking-database';
+import { END_WITH_CLIENT } from '@seatlog/provisioning';
 import {
   ACCESS_FAILURE,
   COPY_SCHEMA,

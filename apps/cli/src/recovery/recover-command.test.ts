@@ -3,10 +3,11 @@
 import { crc32 } from 'node:zlib';
 import { auditShop } from '@seatlog/audit';
 import { reservationEvents } from '@seatlog/booking';
-import { CatalogueRepository, createTicketingTopics, DeadLetterRepository } from '@seatlog/booking-database';
+import { CatalogueRepository, DeadLetterRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, EVENT, orderOf, seat } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import { createTicketingTopics } from '@seatlog/provisioning';
 import { PositionRepository } from '@seatlog/recovery';
 import { SeatLock } from '@seatlog/seat-lock';
 import { salesOf } from '@seatlog/seat-lock/testing';

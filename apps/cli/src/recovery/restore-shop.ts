@@ -1,12 +1,8 @@
 /** A restore (T22). It shows a plan, refuses a harmful one, saves the present tables, and only then replaces them. */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import {
-  DatabaseRefusedError,
-  isOwnMigration,
-  type MigrationSession,
-  openMigrationSession,
-} from '@seatlog/booking-database';
+import { DatabaseRefusedError, isOwnMigration } from '@seatlog/booking-database';
+import { type MigrationSession, openMigrationSession } from '@seatlog/provisioning';
 import { errorMessage, OperationError } from '@seatlog/runtime';
 import { fileDestination, fileIn, writeTo } from './backup-destination.ts';
 import { openBackup } from './backup-source.ts';

@@ -5,7 +5,8 @@
  * That is the second choice, because it needs more privileges, and because a migration can see the shop beside the copy.
  */
 import { join } from 'node:path';
-import { isOwnMigration, MigrationError, type MigrationSession } from '@seatlog/booking-database';
+import { isOwnMigration, MigrationError } from '@seatlog/booking-database';
+import type { MigrationSession } from '@seatlog/provisioning';
 import { COPY_SCHEMA, migrateCopy } from '@seatlog/recovery';
 import { OperationError } from '@seatlog/runtime';
 import { type DumpFile, readDump } from './dump-file.ts';

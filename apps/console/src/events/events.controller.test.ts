@@ -1,8 +1,9 @@
 // @module-tag long
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { migrate, openDatabase, readEvent } from '@seatlog/booking-database';
+import { openDatabase, readEvent } from '@seatlog/booking-database';
 import { DATABASE } from '@seatlog/booking-database/nest';
+import { migrate } from '@seatlog/provisioning';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { testServices } from '@seatlog/test-services';
 import { expect, it } from 'vitest';

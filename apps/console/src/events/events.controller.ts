@@ -1,7 +1,8 @@
 import { Body, Controller, HttpCode, Inject, Post, UseGuards } from '@nestjs/common';
-import { applyEventDefinitions, type BookingDatabase } from '@seatlog/booking-database';
+import type { BookingDatabase } from '@seatlog/booking-database';
 import { DATABASE } from '@seatlog/booking-database/nest';
 import { formatProblem } from '@seatlog/event-files';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { createSeatingPlan } from '@seatlog/seating-plans';
 import type { EventOutcome, EventPreview, EventUpload } from '@seatlog/contracts';
 import { z } from 'zod';

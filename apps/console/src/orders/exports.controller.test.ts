@@ -2,14 +2,9 @@ import { StandardSchemaValidationPipe } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { orderNumberOf, type PlacedOrder, reservationCreatedEvents } from '@seatlog/booking';
-import {
-  CatalogueRepository,
-  ContactRepository,
-  OrderRepository,
-  seedEvent,
-  TicketRepository,
-} from '@seatlog/booking-database';
+import { CatalogueRepository, ContactRepository, OrderRepository, TicketRepository } from '@seatlog/booking-database';
 import { databaseFixture, NOW, orderOf, PRICE } from '@seatlog/booking-database/testing';
+import { seedEvent } from '@seatlog/provisioning';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { parse } from 'csv-parse/sync';
 import { expect, it } from 'vitest';

@@ -1,8 +1,9 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { CatalogueRepository, seedEvent, TicketRepository } from '@seatlog/booking-database';
+import { CatalogueRepository, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { seedEvent } from '@seatlog/provisioning';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';
 import { OrdersController } from './orders.controller.ts';

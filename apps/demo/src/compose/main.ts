@@ -1,9 +1,9 @@
 /** The service `stage` of docker-compose.yml: the stage, the control room and the ghost buyers of the demo. */
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { demoEvent } from '@seatlog/booking-database';
 import { shopServices } from '@seatlog/contracts';
 import { CommandError, printLog, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
+import { demoEvent } from '@seatlog/provisioning';
 import { parseAddresses } from '@seatlog/runtime';
 import { simulatedFile, writeSimulated } from '@seatlog/ticketing-stack';
 import { ControlRoom } from '../control-room/control-room.ts';

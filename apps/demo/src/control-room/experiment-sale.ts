@@ -1,6 +1,7 @@
 /** Each guided experiment sells an event of its own, so that it needs no free seats and cancels nobody's order. */
-import { type BookingDatabase, putOnSale } from '@seatlog/booking-database';
+import type { BookingDatabase } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
+import { putOnSale } from '@seatlog/provisioning';
 import { BookingApi } from '@seatlog/shop-client';
 import type { StackEndpoints } from '@seatlog/ticketing-stack';
 

@@ -8,7 +8,6 @@ import {
   signStatusToken,
 } from '@seatlog/booking';
 import {
-  applyEventDefinitions,
   ContactRepository,
   MailRepository,
   OrderRepository,
@@ -18,6 +17,7 @@ import {
   refundMailsBetween,
 } from '@seatlog/booking-database';
 import { backUp, cancelled, EVENT, NOW, until } from '@seatlog/booking-database/testing';
+import { applyEventDefinitions } from '@seatlog/provisioning';
 import { MailCounts } from '@seatlog/seat-lock';
 import type { EventDetails } from '@seatlog/seating-plans';
 import type { Email } from 'postal-mime';

@@ -4,14 +4,13 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { freePort, issueCertificate, query, StackProcess, until } from '@seatlog/local-stack';
+import { migrate, openMigrationSession } from '@seatlog/provisioning';
 import { testServices } from '@seatlog/test-services';
 import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkDatabase, DatabaseRefusedError } from './check-database.ts';
 import { openDatabase } from './database.ts';
-import { migrate } from './migrate.ts';
-import { openMigrationSession } from './migration-session.ts';
 
 const services = fixtureOfSuite(testServices);
 

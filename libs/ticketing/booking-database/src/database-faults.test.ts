@@ -1,15 +1,14 @@
 // @module-tag long
 import { SilentRelay, startPostgres, type PostgresServer } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { migrate, seedEvent } from '@seatlog/provisioning';
 import { sql, type RawBuilder } from 'kysely';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { isTransientDatabaseError } from './database-error.ts';
 import { openDatabase, type BookingDatabase } from './database.ts';
-import { migrate } from './migrate.ts';
+import { isTransientDatabaseError } from './database-error.ts';
 import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { CONSISTENT, countSale } from './testing/sale-counts.ts';
-import { seedEvent } from './statements/seed-event.ts';
 import { created, EVENT, NOW, orderOf, PRICE, until } from './testing/database-fixture.ts';
+import { CONSISTENT, countSale } from './testing/sale-counts.ts';
 import { inTransaction } from './transaction.ts';
 
 const coded = (code: string, message: string) => Object.assign(new Error(message), { code });

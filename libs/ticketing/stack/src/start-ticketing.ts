@@ -1,18 +1,15 @@
-import {
-  CatalogueRepository,
-  createTicketingTopics,
-  DatabaseRefusedError,
-  EventRefusedError,
-  type EventToSeed,
-  migrate,
-  MigrationError,
-  openDatabase,
-  putEventsOnSale,
-  putOnSale,
-} from '@seatlog/booking-database';
+import { CatalogueRepository, DatabaseRefusedError, MigrationError, openDatabase } from '@seatlog/booking-database';
 import { readDemoEvents } from '@seatlog/event-files';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { CommandError, print } from '@seatlog/local-stack';
+import {
+  createTicketingTopics,
+  EventRefusedError,
+  type EventToSeed,
+  migrate,
+  putEventsOnSale,
+  putOnSale,
+} from '@seatlog/provisioning';
 import { databaseConsumers, PositionRepository, skipMissingRecords } from '@seatlog/recovery';
 import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';

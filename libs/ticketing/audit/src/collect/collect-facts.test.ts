@@ -1,15 +1,14 @@
 import {
   applyReservationEvents,
   type BookingDatabase,
+  CatalogueRepository,
   claimOutbox,
   deleteFromOutbox,
-  migrate,
   openDatabase,
-  CatalogueRepository,
   recordRefunds,
-  seedEvent,
 } from '@seatlog/booking-database';
 import { paymentMessageIdOf, refundRequestedSchema } from '@seatlog/booking';
+import { migrate, seedEvent } from '@seatlog/provisioning';
 import { type TestServices, testServices } from '@seatlog/test-services';
 import { connectRedis, PendingContacts, SeatLock, SentMails } from '@seatlog/seat-lock';
 import pg from 'pg';

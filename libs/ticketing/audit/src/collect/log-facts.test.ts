@@ -1,8 +1,8 @@
 import { type ReservationEvent, refundEvents, reservationEvents } from '@seatlog/booking';
-import { createTicketingTopics } from '@seatlog/booking-database';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type BrokerServer, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { createTicketingTopics } from '@seatlog/provisioning';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { audit } from '../audit.ts';
 import type { AuditFacts, Logged } from '../facts.ts';

@@ -1,11 +1,11 @@
 import { MAX_AMOUNT } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { seedEvent } from '@seatlog/provisioning';
 import { plainSeat } from '@seatlog/seating-plans';
 import { describe, expect, it } from 'vitest';
 import { created, databaseFixture, EVENT, NOW, orderOf, seat } from '../testing/database-fixture.ts';
 import { parkedKeyOf, parkedKeys, parkRecords } from './parked-records.ts';
 import { readEvents, readLiveReservations, readSeats } from './read-catalogue.ts';
-import { seedEvent } from './seed-event.ts';
 
 describe('catalogue', () => {
   const fixture = fixtureOfSuite(databaseFixture);

@@ -8,15 +8,14 @@ import {
   type ReservationEvent,
 } from '@seatlog/booking';
 import { parseEvent } from '@seatlog/event-files';
+import { migrate, seedEvent } from '@seatlog/provisioning';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { testServices } from '@seatlog/test-services';
 import { sql } from 'kysely';
 import pg from 'pg';
-import { isConflict } from '../database-error.ts';
 import { openDatabase, type BookingDatabase } from '../database.ts';
-import { migrate } from '../migrate.ts';
+import { isConflict } from '../database-error.ts';
 import { applyReservationEvents, type AppliedEvents } from '../statements/apply-reservation-events.ts';
-import { seedEvent } from '../statements/seed-event.ts';
 
 export const EVENT = 'gala';
 /** In the past, so that the clock of the database never passes it. */

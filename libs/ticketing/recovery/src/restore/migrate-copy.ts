@@ -1,5 +1,6 @@
 /** Runs the migrations of a start on a copy of the shop's tables, which is in another schema of the same database. */
-import { applyPending, type MigrationSession, readMigrations } from '@seatlog/booking-database';
+import { readMigrations } from '@seatlog/booking-database';
+import { applyPending, type MigrationSession } from '@seatlog/provisioning';
 import pg from 'pg';
 import { inSchema, type ShopObject } from './shop-objects.ts';
 

@@ -1,13 +1,7 @@
 /** The SQL that a restore runs before and after the script of pg_restore, all in one transaction. */
 import { randomUUID } from 'node:crypto';
-import {
-  concurrentIndexesOf,
-  isOwnMigration,
-  type Migration,
-  type MigrationPlan,
-  sqlInRestore,
-  sqlToFinish,
-} from '@seatlog/booking-database';
+import { isOwnMigration, type Migration } from '@seatlog/booking-database';
+import { concurrentIndexesOf, type MigrationPlan, sqlInRestore, sqlToFinish } from '@seatlog/provisioning';
 import pg from 'pg';
 import { requiredConsumers } from '../positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';

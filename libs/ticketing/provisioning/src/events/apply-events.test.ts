@@ -1,29 +1,30 @@
 import type { PlacedOrder, ShopChange } from '@seatlog/booking';
-import { parseEvent } from '@seatlog/event-files';
-import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { describeSeat } from '@seatlog/seating-plans';
-import { sql } from 'kysely';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from '../catalogue-limits.ts';
-import { migrate } from '../migrate.ts';
-import { readMigrations } from '../migration-files.ts';
-import { cancelled, created, databaseFixture, orderOf, until } from '../testing/database-fixture.ts';
-import { inYieldingTransaction } from '../yielding-transaction.ts';
-import { type ApplyProgress, applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
-import { cancelEvent } from './cancel-orders.ts';
-import { readPackedHalls } from './packed-halls.ts';
 import {
+  applyShopChanges,
+  cancelEvent,
+  EVENTS_LOCK,
   findSeats,
   readCatalogueDigest,
   readEvent,
   readEvents,
   readHall,
   readLogo,
+  readMigrations,
+  readPackedHalls,
   readSeats,
-} from './read-catalogue.ts';
+} from '@seatlog/booking-database';
+import { cancelled, created, databaseFixture, orderOf, until } from '@seatlog/booking-database/testing';
+import { parseEvent } from '@seatlog/event-files';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { describeSeat } from '@seatlog/seating-plans';
+import { sql } from 'kysely';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { migrate } from '../migrating/migrate.ts';
+import { type ApplyProgress, applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
+import { MAX_CURRENT_EVENTS, MAX_CURRENT_SEATS } from './catalogue-limits.ts';
 import { seedEvent } from './seed-event.ts';
-import { applyShopChanges, EVENTS_LOCK } from './shop-changes.ts';
 import { SEATS_PER_TRANSACTION } from './write-seats.ts';
+import { inYieldingTransaction } from './yielding-transaction.ts';
 
 const SETTINGS = {
   id: 'jazz',

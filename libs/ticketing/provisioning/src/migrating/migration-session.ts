@@ -1,8 +1,8 @@
 /** The connection that has the lock on the schema. Upgrades and restores take that lock, so they run one at a time. */
 import { addAbortListener } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { checkDatabase } from '@seatlog/booking-database';
 import pg from 'pg';
-import { checkDatabase } from './check-database.ts';
 
 /** Key of the advisory lock. Any number that nothing else in the database uses. */
 export const MIGRATION_LOCK = 7_283_565;

@@ -2,16 +2,19 @@
  * Stores the edit of one event. The stored seats of a large hall are written first, in short transactions of their own (E25).
  * The services keep selling the packed hall of the previous revision until the event itself is written.
  */
+import {
+  announceEdition,
+  type BookingTransaction,
+  ConcurrentChangeError,
+  markFinished,
+  recordMove,
+  repackHall,
+} from '@seatlog/booking-database';
 import { sql } from 'kysely';
-import { ConcurrentChangeError } from '../database-error.ts';
-import { compareEvents } from '../event-changes.ts';
-import type { BookingTransaction } from '../transaction.ts';
-import type { YieldingTransaction } from '../yielding-transaction.ts';
-import { recordMove } from './event-moves.ts';
-import { repackHall } from './packed-halls.ts';
+import { compareEvents } from './event-changes.ts';
 import { type EventEdit, readSales } from './plan-event.ts';
-import { announceEdition, markFinished } from './shop-changes.ts';
 import { lockSeats, SEATS_PER_TRANSACTION, type SeatWrite, seatWritesOf, writeSeats } from './write-seats.ts';
+import type { YieldingTransaction } from './yielding-transaction.ts';
 
 export interface EventWriter extends YieldingTransaction {
   /** Runs `work` on another connection, and commits it. */

@@ -2,16 +2,14 @@
  * Creates or changes events from their files. All files are checked first, and nothing is stored if one is refused. Then each
  * event is committed by itself, so that no order waits for a whole season (E25). An interrupted call can be repeated.
  */
+import { type BookingDatabase, EVENTS_LOCK, readHallSizes, repackHall } from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
 import { type EventDefinition, isOverAt, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
-import { findExcess } from '../catalogue-limits.ts';
-import type { BookingDatabase } from '../database.ts';
-import { inYieldingTransaction } from '../yielding-transaction.ts';
-import { readHallSizes, repackHall } from './packed-halls.ts';
+import { findExcess } from './catalogue-limits.ts';
 import { type EventEdit, type EventPlan, planEvent } from './plan-event.ts';
-import { EVENTS_LOCK } from './shop-changes.ts';
 import { type EventWriter, publishUnfinished, writeEvent } from './write-event.ts';
+import { inYieldingTransaction } from './yielding-transaction.ts';
 
 const REFUSED_LATE = 'the shop has changed since the files were checked, so this refusal does not stop the other files';
 const PARTLY_WRITTEN = 'some seats are already changed; correct the file, and apply it again';

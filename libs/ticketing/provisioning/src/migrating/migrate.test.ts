@@ -1,11 +1,11 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isOwnMigration, type Migration, readMigrations } from '@seatlog/booking-database';
 import { query } from '@seatlog/local-stack';
 import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
 import { describe, expect, it } from 'vitest';
 import { migrate } from './migrate.ts';
-import { isOwnMigration, type Migration, readMigrations } from './migration-files.ts';
 
 describe('migrations', () => {
   const services = fixtureOfSuite(testServices);

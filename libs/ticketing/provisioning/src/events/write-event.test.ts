@@ -1,13 +1,13 @@
+import { ConcurrentChangeError } from '@seatlog/booking-database';
+import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { parseEvent } from '@seatlog/event-files';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { packEvent } from '@seatlog/seating-plans/definitions';
 import { assert, describe, expect, it } from 'vitest';
-import { ConcurrentChangeError } from '../database-error.ts';
-import { created, databaseFixture, orderOf } from '../testing/database-fixture.ts';
-import { inYieldingTransaction } from '../yielding-transaction.ts';
 import { applyEventDefinitions } from './apply-event-definitions.ts';
 import { planEvent } from './plan-event.ts';
 import { writeEvent } from './write-event.ts';
+import { inYieldingTransaction } from './yielding-transaction.ts';
 
 const SETTINGS = {
   name: 'Jazz',

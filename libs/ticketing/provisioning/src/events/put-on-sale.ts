@@ -1,9 +1,9 @@
 /** Stores the events with which a shop starts. All functions are idempotent. */
+import { type BookingDatabase, openDatabase } from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
-import { type BookingDatabase, openDatabase } from './database.ts';
-import { applyEventDefinitions, type DefinitionOptions } from './statements/apply-event-definitions.ts';
-import { type EventToSeed, type SeededEvent, seedEvent } from './statements/seed-event.ts';
+import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
+import { type EventToSeed, type SeededEvent, seedEvent } from './seed-event.ts';
 
 /** Inserting the seats of a stadium takes much longer than the statements of a sale. */
 const SEED_TIMEOUT_MS = 120_000;

@@ -4,11 +4,15 @@
  * frozen or gone (E25).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type BookingDatabase,
+  type BookingTransaction,
+  isConflict,
+  isLockTimeout,
+  isLostConnection,
+  setsRevisions,
+} from '@seatlog/booking-database';
 import { type RawBuilder, sql } from 'kysely';
-import type { BookingDatabase } from './database.ts';
-import { isConflict, isLockTimeout, isLostConnection } from './database-error.ts';
-import { setsRevisions } from './expressions.ts';
-import type { BookingTransaction } from './transaction.ts';
 
 /** Below PostgreSQL's `deadlock_timeout`, so that this side of a deadlock ends, and not the worker. */
 const FIRST_LOCK_TIMEOUT_MS = 500;

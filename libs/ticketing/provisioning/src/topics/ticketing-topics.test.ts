@@ -1,6 +1,6 @@
 import { reservationDeadLetters, reservationEvents } from '@seatlog/booking';
 import { describe, expect, it } from 'vitest';
-import { ticketingTopics } from './provisioning.ts';
+import { ticketingTopics } from './ticketing-topics.ts';
 
 const minInsync = (replicationFactor: number) => [
   ...new Set(ticketingTopics(replicationFactor).map(({ configs }) => configs?.['min.insync.replicas'])),

@@ -1,17 +1,17 @@
-import { errorMessage } from '@seatlog/runtime';
-import pg from 'pg';
-import { buildIndexesConcurrently } from './concurrent-indexes.ts';
 import {
   fileOf,
   isOwnMigration,
   type Migration,
   MigrationError,
+  orderColumns,
   OWN_FOLDER,
   readMigrations,
-} from './migration-files.ts';
+} from '@seatlog/booking-database';
+import { errorMessage } from '@seatlog/runtime';
+import pg from 'pg';
+import { buildIndexesConcurrently } from './concurrent-indexes.ts';
 import { type MigrationSession, openMigrationSession, type SessionOptions } from './migration-session.ts';
 import { NOTE_SETTINGS, RESET_SETTINGS, sqlAtStart } from './migration-sql.ts';
-import { orderColumns } from './statements/ledger-rows.ts';
 
 const MAX_LISTED_TABLES = 5;
 

@@ -1,5 +1,15 @@
 /** Finds out what an event file would change. It writes nothing, and locks no rows. */
 import { hash } from 'node:crypto';
+import {
+  type BookingDatabase,
+  type CatalogueEvent,
+  describeMove,
+  type MovePlan,
+  planMove,
+  readAppliedFile,
+  readEvent,
+  readStoredHall,
+} from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
 import {
   endOf,
@@ -11,11 +21,7 @@ import {
   type StoredHall,
 } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { compareEvents, type EventChanges, type Sales, summarizeEvent } from '../event-changes.ts';
-import { describeMove, type MovePlan, planMove } from './event-moves.ts';
-import { readAppliedFile } from './packed-halls.ts';
-import { type CatalogueEvent, readEvent, readStoredHall } from './read-catalogue.ts';
+import { compareEvents, type EventChanges, type Sales, summarizeEvent } from './event-changes.ts';
 
 /** These are notes and not refusals, because a folder with such a file must stay usable. */
 const CANCELLED = 'the event is cancelled, so its file is not applied; use another id to sell it again';

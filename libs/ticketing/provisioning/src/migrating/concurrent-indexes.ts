@@ -3,8 +3,8 @@
  * creates indexes, a start builds them concurrently, and the sale continues. Each build commits by itself. After an
  * interruption, the database and its backups can therefore have some of the indexes, although the migration is pending.
  */
+import { isOwnMigration, type Migration } from '@seatlog/booking-database';
 import type pg from 'pg';
-import { isOwnMigration, type Migration } from './migration-files.ts';
 import { splitStatements } from './split-statements.ts';
 
 /** Returns none for any other migration. Whoever runs the migration must drop these first. */

@@ -1,6 +1,6 @@
+import type { BookingDatabase } from '@seatlog/booking-database';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { MIGRATION_LOCK } from '../migration-session.ts';
+import { MIGRATION_LOCK } from './migrating/migration-session.ts';
 
 export interface ProvisioningActivity {
   /** Whether a long statement of a migration is running, and waits neither for a lock nor for its client. */

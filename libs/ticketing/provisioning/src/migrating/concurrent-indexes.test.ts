@@ -1,10 +1,10 @@
 // @module-tag long
+import type { Migration } from '@seatlog/booking-database';
 import { query } from '@seatlog/local-stack';
 import { testServices } from '@seatlog/test-services';
 import pg from 'pg';
 import { expect, it } from 'vitest';
 import { migrate } from './migrate.ts';
-import type { Migration } from './migration-files.ts';
 
 const BUILD = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
 

@@ -2,7 +2,7 @@ import { createClient } from '@seatlog/kafka-client';
 import { startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { createTicketingTopics } from './provisioning.ts';
+import { createTicketingTopics } from './ticketing-topics.ts';
 
 const folder = folderOfSuite();
 

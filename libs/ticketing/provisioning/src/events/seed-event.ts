@@ -3,11 +3,9 @@
  * the same id, and a mix of both would sell seats that do not exist.
  */
 import { amountSchema, eventIdSchema, type EventTimes, formatSeatId } from '@seatlog/booking';
+import { type BookingDatabase, inTransaction, setsRevisions } from '@seatlog/booking-database';
 import type { EventDetails, HallSection } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { setsRevisions } from '../expressions.ts';
-import { inTransaction } from '../transaction.ts';
 
 /** `name` consists of letters and digits. */
 export interface SectionToSeed extends Pick<HallSection, 'name' | 'title' | 'aisles'> {

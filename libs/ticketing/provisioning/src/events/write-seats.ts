@@ -2,13 +2,11 @@
  * Seats are locked as the worker locks them, before it is checked that they are unsold. An order in flight is therefore
  * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
  */
+import { type BookingTransaction, readLiveReservations, SEATS_PER_STATEMENT } from '@seatlog/booking-database';
 import type { EventDetails, HallSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
-import type { BookingTransaction } from '../transaction.ts';
-import type { YieldingTransaction } from '../yielding-transaction.ts';
 import type { EventEdit } from './plan-event.ts';
-import { readLiveReservations } from './read-catalogue.ts';
-import { SEATS_PER_STATEMENT } from './shop-changes.ts';
+import type { YieldingTransaction } from './yielding-transaction.ts';
 
 /** So many are written in a fraction of a second. */
 export const SEATS_PER_TRANSACTION = 2500;

@@ -1,0 +1,19 @@
+/**
+ * Prepares a shop: migrates its database, creates its topics, and creates or changes its events. No order needs this code.
+ *
+ * ```ts
+ * await migrate(databaseUrl);
+ * await createTicketingTopics(brokers, 3);
+ * await putEventsOnSale(databaseUrl, [readEventFile('winter-jazz.yaml')]);
+ * ```
+ */
+export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-definitions.ts';
+export { summarizeEvent } from './events/event-changes.ts';
+export { demoEvent, EventRefusedError, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
+export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
+export { concurrentIndexesOf } from './migrating/concurrent-indexes.ts';
+export { applyPending, migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrating/migrate.ts';
+export { END_WITH_CLIENT, type MigrationSession, openMigrationSession } from './migrating/migration-session.ts';
+export { sqlInRestore } from './migrating/migration-sql.ts';
+export { type ProvisioningActivity, readProvisioning } from './read-provisioning.ts';
+export { createTicketingTopics, DEFAULT_PARTITIONS, ticketingTopics } from './topics/ticketing-topics.ts';
