@@ -1,8 +1,10 @@
 import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestjs/common';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
-import { checkDatabaseAtStart } from './check-database.ts';
-import { type BookingDatabase, type DatabaseOptions, openDatabase } from './database.ts';
+import { checkDatabaseAtStart } from './connection/check-database.ts';
+import { type BookingDatabase, type DatabaseOptions, openDatabase } from './connection/database.ts';
+import { openGatedDatabase } from './connection/schema-gate.ts';
+import { StallReports } from './health/stuck-work-reports.ts';
 import {
   CatalogueRepository,
   DeadLetterRepository,
@@ -13,8 +15,6 @@ import {
   SecretRepository,
   StuckWorkRepository,
 } from './repositories.ts';
-import { openGatedDatabase } from './schema-gate.ts';
-import { StallReports } from './stuck-work-reports.ts';
 import { ContactRepository } from './tickets/contact-repository.ts';
 import { MailRepository } from './tickets/mail-repository.ts';
 import { TicketRepository } from './tickets/ticket-repository.ts';

@@ -7,7 +7,7 @@
  * const { decisions, seatUpdates } = await applyReservationEvents(database, batch, { now: Date.now() });
  * ```
  */
-export { setsRevisions } from './expressions.ts';
+export { setsRevisions } from './connection/expressions.ts';
 export {
   CatalogueRepository,
   DeadLetterRepository,
@@ -16,13 +16,13 @@ export {
   PaymentRepository,
   StuckWorkRepository,
 } from './repositories.ts';
-export { checkDatabase, DatabaseRefusedError } from './check-database.ts';
-export { type BookingDatabase, openDatabase } from './database.ts';
-export { DatabaseBatches, TARGET_BATCH_MS } from './database-batches.ts';
-export { SharedBatches } from './shared-batches.ts';
-export { cancelEvent } from './statements/cancel-orders.ts';
-export { orderColumns } from './statements/ledger-rows.ts';
-export { Sweep } from './sweep.ts';
+export { checkDatabase, DatabaseRefusedError } from './connection/check-database.ts';
+export { type BookingDatabase, openDatabase } from './connection/database.ts';
+export { DatabaseBatches, TARGET_BATCH_MS } from './connection/database-batches.ts';
+export { SharedBatches } from './connection/shared-batches.ts';
+export { cancelEvent } from './cancellations/cancel-orders.ts';
+export { orderColumns } from './orders/ledger-rows.ts';
+export { Sweep } from './connection/sweep.ts';
 export {
   ConcurrentChangeError,
   DatabaseBehindError,
@@ -35,8 +35,8 @@ export {
   isTransientDatabaseError,
   ReplayBlockedError,
   SLOW_STATEMENT,
-} from './database-error.ts';
-export { listenForOutbox, type OutboxListener } from './listen-for-outbox.ts';
+} from './connection/database-error.ts';
+export { listenForOutbox, type OutboxListener } from './outbox/listen-for-outbox.ts';
 export {
   fileOf,
   isOwnMigration,
@@ -45,19 +45,19 @@ export {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
-export { CurrentEvents } from './current-events.ts';
+export { CurrentEvents } from './catalogue/current-events.ts';
 export {
   type EventWithHall,
   readAppliedFile,
   readHallSizes,
   readPackedHalls,
   repackHall,
-} from './statements/packed-halls.ts';
-export { PastEvents } from './past-events.ts';
-export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './statements/after-log-loss.ts';
+} from './catalogue/packed-halls.ts';
+export { PastEvents } from './catalogue/past-events.ts';
+export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './log-loss/after-log-loss.ts';
 export type { EventOutcome } from '@seatlog/contracts';
-export { applyReservationEvents } from './statements/apply-reservation-events.ts';
-export type { EventAudit, ReservationRecord } from './statements/audit-event.ts';
+export { applyReservationEvents } from './orders/apply-reservation-events.ts';
+export type { EventAudit, ReservationRecord } from './reports/audit-event.ts';
 export {
   compareSchedules,
   describeMove,
@@ -66,13 +66,13 @@ export {
   recordMove,
   type Schedule,
   scheduleOf,
-} from './statements/event-moves.ts';
-export { lockLedger } from './statements/lock-ledger.ts';
-export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './statements/outbox.ts';
-export type { Orphan } from './statements/reconcile-payments.ts';
-export type { ClaimedPayment, DuePayment, SettledPayment } from './statements/payments.ts';
-export type { CancellationProgress, StoredPayment } from './statements/read-money.ts';
-export { parkedKeyOf } from './statements/parked-records.ts';
+} from './catalogue/event-moves.ts';
+export { lockLedger } from './orders/lock-ledger.ts';
+export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './outbox/outbox.ts';
+export type { Orphan } from './payments/reconcile-payments.ts';
+export type { ClaimedPayment, DuePayment, SettledPayment } from './payments/payments.ts';
+export type { CancellationProgress, StoredPayment } from './payments/read-money.ts';
+export { parkedKeyOf } from './dead-letters/parked-records.ts';
 export {
   type CatalogueEvent,
   type CatalogueSeat,
@@ -88,12 +88,12 @@ export {
   readSeats,
   readStoredHall,
   type StoredLogo,
-} from './statements/read-catalogue.ts';
-export type { OrderState } from './statements/read-order.ts';
-export { committedAt, type ReservationTimes } from './statements/read-order-times.ts';
-export type { DeadLetter } from './statements/read-dead-letters.ts';
-export type { PendingOrder, SaleRows, SeatSale } from './statements/read-sale.ts';
-export { recordRefunds } from './statements/record-refunds.ts';
+} from './catalogue/read-catalogue.ts';
+export type { OrderState } from './orders/read-order.ts';
+export { committedAt, type ReservationTimes } from './orders/read-order-times.ts';
+export type { DeadLetter } from './dead-letters/read-dead-letters.ts';
+export type { PendingOrder, SaleRows, SeatSale } from './reports/read-sale.ts';
+export { recordRefunds } from './cancellations/record-refunds.ts';
 export {
   FAILING_REMEDIES,
   type FailingGroup,
@@ -101,7 +101,7 @@ export {
   REPLAY,
   type ServiceStall,
   waitForReplay,
-} from './statements/stuck-work.ts';
+} from './health/stuck-work.ts';
 export { ContactRepository } from './tickets/contact-repository.ts';
 export {
   type DueMail,
@@ -115,16 +115,16 @@ export {
 } from './tickets/mail-repository.ts';
 export { refundMailsBetween } from './tickets/refund-mails.ts';
 export { type StoredTicket, type TicketOrder, TicketRepository } from './tickets/ticket-repository.ts';
-export { writeLedger } from './statements/write-ledger.ts';
-export { repositoryOf } from './repository-of.ts';
-export { databaseTime, isReplaying } from './statements/replaying.ts';
+export { writeLedger } from './orders/write-ledger.ts';
+export { repositoryOf } from './connection/repository-of.ts';
+export { databaseTime, isReplaying } from './connection/replaying.ts';
 export {
   announceEdition,
   applyShopChanges,
   EVENTS_LOCK,
   markFinished,
   SEATS_PER_STATEMENT,
-} from './statements/shop-changes.ts';
-export { type BookingTransaction, inTransaction } from './transaction.ts';
-export { Patience } from './patience.ts';
-export { withStatementTimeout } from './statement-timeout.ts';
+} from './outbox/shop-changes.ts';
+export { type BookingTransaction, inTransaction } from './connection/transaction.ts';
+export { Patience } from './connection/patience.ts';
+export { withStatementTimeout } from './connection/statement-timeout.ts';

@@ -3,9 +3,9 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { beforeAll, expect, it } from 'vitest';
-import type { BookingDatabase } from './database.ts';
-import { auditEvent, findReservedEvents } from './statements/audit-event.ts';
-import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
+import type { BookingDatabase } from './connection/database.ts';
+import { requestMissingRefunds } from './log-loss/request-missing-refunds.ts';
+import { auditEvent, findReservedEvents } from './reports/audit-event.ts';
 import { databaseFixture } from './testing/database-fixture.ts';
 import { ContactRepository } from './tickets/contact-repository.ts';
 import { LATEST_ORDERS } from './tickets/find-orders.ts';

@@ -1,18 +1,43 @@
 /** The services' access to the database, by subject. Each method is a function in `statements/`, which documents it. */
-import { repositoryOf } from './repository-of.ts';
-import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './statements/after-log-loss.ts';
-import { applyReservationEvents } from './statements/apply-reservation-events.ts';
-import { auditEvent, findRecorded, findReservedEvents } from './statements/audit-event.ts';
 import {
   cancelEvent,
   cancelEventOfRefund,
   cancelOrders,
   findLiveOrders,
   findOrdersOfCancelledEvents,
-} from './statements/cancel-orders.ts';
-import { correctFutureTimes, readAgreedTime, readDatabaseTime } from './statements/clocks.ts';
-import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './statements/dead-letters.ts';
-import { isDiskFull } from './statements/is-disk-full.ts';
+} from './cancellations/cancel-orders.ts';
+import { pruneInbox, recordRefunds } from './cancellations/record-refunds.ts';
+import { readPackedHalls } from './catalogue/packed-halls.ts';
+import {
+  findEventsWithSales,
+  findSeats,
+  readCatalogueDigest,
+  readEvent,
+  readEvents,
+  readHall,
+  readLiveReservations,
+  readLogo,
+  readReservationStatuses,
+  readReservedSeats,
+  readSeats,
+} from './catalogue/read-catalogue.ts';
+import { readSeatStates } from './catalogue/read-seat-states.ts';
+import { repositoryOf } from './connection/repository-of.ts';
+import { discardForeignRecords, planForeignRecords, resolveDeadLetters } from './dead-letters/dead-letters.ts';
+import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './dead-letters/parked-records.ts';
+import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './dead-letters/read-dead-letters.ts';
+import { correctFutureTimes, readAgreedTime, readDatabaseTime } from './health/clocks.ts';
+import { isDiskFull } from './health/is-disk-full.ts';
+import { announceStalls, readFailing, readStalls, readWrongClocks } from './health/stuck-work.ts';
+import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './health/token-secrets.ts';
+import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './log-loss/after-log-loss.ts';
+import { requestMissingRefunds } from './log-loss/request-missing-refunds.ts';
+import { applyReservationEvents } from './orders/apply-reservation-events.ts';
+import { findRecordedOrders, readOrder, readOrderStates } from './orders/read-order.ts';
+import { readOrderTimes } from './orders/read-order-times.ts';
+import { readSessionOrders } from './orders/read-session-orders.ts';
+import { findPendingOrders, rejectIncompleteOrders } from './orders/reject-incomplete-orders.ts';
+import { recordOutcomes, replayReservationEvents } from './orders/replay-reservation-events.ts';
 import {
   allowForAppendTime,
   claimOutbox,
@@ -21,9 +46,7 @@ import {
   outboxBacklog,
   postponeOutbox,
   unexplainedBacklog,
-} from './statements/outbox.ts';
-import { readPackedHalls } from './statements/packed-halls.ts';
-import { hasParkedRecords, isAnyKeyParked, parkedKeys, parkRecords } from './statements/parked-records.ts';
+} from './outbox/outbox.ts';
 import {
   claimPayments,
   closePayment,
@@ -37,41 +60,18 @@ import {
   savePayments,
   wakePayments,
   wakePaymentsOfOrders,
-} from './statements/payments.ts';
-import {
-  findEventsWithSales,
-  findSeats,
-  readCatalogueDigest,
-  readEvent,
-  readEvents,
-  readHall,
-  readLiveReservations,
-  readLogo,
-  readReservationStatuses,
-  readReservedSeats,
-  readSeats,
-} from './statements/read-catalogue.ts';
-import { readDeadLetterPages, readDeadLetters, summarizeDeadLetters } from './statements/read-dead-letters.ts';
+} from './payments/payments.ts';
 import {
   paymentBacklog,
   readCancellation,
   readEventMoney,
   readPayment,
   readPaymentsOfOrder,
-} from './statements/read-money.ts';
-import { findRecordedOrders, readOrder, readOrderStates } from './statements/read-order.ts';
-import { readOrderTimes } from './statements/read-order-times.ts';
-import { readSale } from './statements/read-sale.ts';
-import { readSeatStates } from './statements/read-seat-states.ts';
-import { readSessionOrders } from './statements/read-session-orders.ts';
-import { findOrphans, wakeUnsettledCurrentPayments, wakeUnsettledPayments } from './statements/reconcile-payments.ts';
-import { pruneInbox, recordRefunds } from './statements/record-refunds.ts';
-import { findPendingOrders, rejectIncompleteOrders } from './statements/reject-incomplete-orders.ts';
-import { recordOutcomes, replayReservationEvents } from './statements/replay-reservation-events.ts';
-import { requestMissingRefunds } from './statements/request-missing-refunds.ts';
-import { readStuckPayments } from './statements/stuck-payments.ts';
-import { announceStalls, readFailing, readStalls, readWrongClocks } from './statements/stuck-work.ts';
-import { announceSecrets, findOtherSecrets, takeRetiredSecrets } from './statements/token-secrets.ts';
+} from './payments/read-money.ts';
+import { findOrphans, wakeUnsettledCurrentPayments, wakeUnsettledPayments } from './payments/reconcile-payments.ts';
+import { readStuckPayments } from './payments/stuck-payments.ts';
+import { auditEvent, findRecorded, findReservedEvents } from './reports/audit-event.ts';
+import { readSale } from './reports/read-sale.ts';
 
 /** Orders and their seats, from the decision to the cancellation. */
 export class OrderRepository extends repositoryOf({

@@ -3,7 +3,7 @@ import { declaredDetails } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { orderColumns } from './statements/ledger-rows.ts';
+import { orderColumns } from './orders/ledger-rows.ts';
 import { databaseFixture } from './testing/database-fixture.ts';
 
 /** What the driver returns for a type of PostgreSQL. It returns the others as strings. */

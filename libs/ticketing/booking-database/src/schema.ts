@@ -9,7 +9,7 @@ import type { EndReason, OrderSeat, OrderStatus, Payment, PaymentRefund, Reserva
 import type { MailMessage, MailSummary } from '@seatlog/contracts';
 import type { HallDrawing, HallSection, Organiser, SeatFlag, Venue } from '@seatlog/seating-plans';
 import type { ColumnType, Generated, JSONColumnType } from 'kysely';
-import type { Schedule } from './statements/event-moves.ts';
+import type { Schedule } from './catalogue/event-moves.ts';
 import type { MailRequest } from './tickets/mail-repository.ts';
 
 type CreatedAt = ColumnType<Date, Date | undefined, never>;

@@ -13,9 +13,9 @@ import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { testServices } from '@seatlog/test-services';
 import { sql } from 'kysely';
 import pg from 'pg';
-import { openDatabase, type BookingDatabase } from '../database.ts';
-import { isConflict } from '../database-error.ts';
-import { applyReservationEvents, type AppliedEvents } from '../statements/apply-reservation-events.ts';
+import { openDatabase, type BookingDatabase } from '../connection/database.ts';
+import { isConflict } from '../connection/database-error.ts';
+import { applyReservationEvents, type AppliedEvents } from '../orders/apply-reservation-events.ts';
 
 export const EVENT = 'gala';
 /** In the past, so that the clock of the database never passes it. */

@@ -1,5 +1,5 @@
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
+import type { BookingDatabase } from '../connection/database.ts';
 
 /** The counts that must be 0 after all events have been processed. */
 export const CONSISTENT = { doubledSeats: 0, staleSales: 0, pendingOrders: 0, brokenOrders: 0 };

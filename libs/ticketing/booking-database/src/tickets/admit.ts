@@ -1,10 +1,10 @@
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { lockOrders } from '../statements/lock-ledger.ts';
-import { hasOpenDispute } from '../statements/payments.ts';
-import { refuseDuringReplay } from '../statements/replaying.ts';
-import { makeChange } from '../statements/shop-changes.ts';
-import { type BookingTransaction, inTransaction } from '../transaction.ts';
+import type { BookingDatabase } from '../connection/database.ts';
+import { refuseDuringReplay } from '../connection/replaying.ts';
+import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
+import { lockOrders } from '../orders/lock-ledger.ts';
+import { makeChange } from '../outbox/shop-changes.ts';
+import { hasOpenDispute } from '../payments/payments.ts';
 
 export interface Scan {
   /** The event at whose door the ticket is scanned. */

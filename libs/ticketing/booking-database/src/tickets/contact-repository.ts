@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { type Contact, searchForm } from '@seatlog/booking';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { anyOf } from '../expressions.ts';
-import { isCurrent } from '../statements/read-catalogue.ts';
-import { erasureOf, makeChange } from '../statements/shop-changes.ts';
-import { executeAlone, inTransaction } from '../transaction.ts';
+import { isCurrent } from '../catalogue/read-catalogue.ts';
+import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
+import { executeAlone, inTransaction } from '../connection/transaction.ts';
+import { erasureOf, makeChange } from '../outbox/shop-changes.ts';
 import { idBeginsWith } from './find-orders.ts';
 
 /** Names and addresses of buyers, by order id. */

@@ -1,7 +1,7 @@
 /** The search for orders. Each step runs only if the cheaper ones before it have not given the answer. */
 import { roughPattern, searchForm, searchPattern } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
+import type { BookingDatabase } from '../connection/database.ts';
 
 /** A common word is found often enough among this many orders, so the older ones need not be read. */
 export const LATEST_ORDERS = 5000;

@@ -1,12 +1,12 @@
 import type { Payment } from '@seatlog/booking';
 import type { FailedMails, MailboxEntry, MailMessage, MailSummary } from '@seatlog/contracts';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { ageMs, fromNow } from '../expressions.ts';
-import { addMissedNotices, type OrderOfEvent, type Schedule } from '../statements/event-moves.ts';
-import type { StoredLogo } from '../statements/read-catalogue.ts';
-import { isReplaying } from '../statements/replaying.ts';
-import { executeAlone } from '../transaction.ts';
+import { addMissedNotices, type OrderOfEvent, type Schedule } from '../catalogue/event-moves.ts';
+import type { StoredLogo } from '../catalogue/read-catalogue.ts';
+import type { BookingDatabase } from '../connection/database.ts';
+import { ageMs, fromNow } from '../connection/expressions.ts';
+import { isReplaying } from '../connection/replaying.ts';
+import { executeAlone } from '../connection/transaction.ts';
 
 /** Older mails leave the mailbox. */
 const MAILBOX_SIZE = 100;

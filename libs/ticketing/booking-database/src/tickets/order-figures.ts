@@ -2,9 +2,9 @@
 import { type IssueKind, issueKinds } from '@seatlog/booking';
 import type { ChannelTotals, OrderFigures } from '@seatlog/contracts';
 import { type RawBuilder, sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { isIssued } from '../statements/reconcile-payments.ts';
-import { owedBy } from '../statements/stuck-payments.ts';
+import type { BookingDatabase } from '../connection/database.ts';
+import { isIssued } from '../payments/reconcile-payments.ts';
+import { owedBy } from '../payments/stuck-payments.ts';
 
 const FIGURES = Object.entries({
   orders: sql`(orders.status = 'CONFIRMED')::int`,

@@ -2,11 +2,11 @@ import { describeSeat, type SeatFlag, type Venue } from '@seatlog/seating-plans'
 import { type Contact, sortForm, type StoredOrder, surnameOf } from '@seatlog/booking';
 import type { ChannelTotals, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
 import { sql } from 'kysely';
-import type { BookingDatabase } from '../database.ts';
-import { anyOf } from '../expressions.ts';
-import { orderFields } from '../statements/ledger-rows.ts';
-import { hasOpenDispute } from '../statements/payments.ts';
-import { type CatalogueEvent, findSeats, readEvent } from '../statements/read-catalogue.ts';
+import { type CatalogueEvent, findSeats, readEvent } from '../catalogue/read-catalogue.ts';
+import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
+import { orderFields } from '../orders/ledger-rows.ts';
+import { hasOpenDispute } from '../payments/payments.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
 import { findOrderIds, type OrderSearch } from './find-orders.ts';
 import { readOrderFigures, readTotals } from './order-figures.ts';

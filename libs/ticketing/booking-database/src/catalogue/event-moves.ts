@@ -1,0 +1,133 @@
+/**
+ * A move is a new start or venue of an event. Its notices are recorded in the transaction that changes the event (E19).
+ *
+ * An order that is still in the log has no contact in the database then. The consumer that stores the contact adds the
+ * notice, with the same id. A lock makes sure that one of the two transactions sees the other.
+ *
+ * A move after which the event is over causes no notice.
+ */
+import type { EventMove } from '@seatlog/contracts';
+import type { EventDetails } from '@seatlog/seating-plans';
+import { endOf } from '@seatlog/seating-plans/definitions';
+import { type RawBuilder, sql } from 'kysely';
+import type { BookingDatabase } from '../connection/database.ts';
+import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
+
+/** After a new date, buyers can cancel for this long, but not after the start. */
+const REOPENED_REFUNDS_MS = 14 * 24 * 3_600_000;
+/** Key of the advisory lock. */
+const MOVE_LOCK = 7_283_567;
+const ORDERS_PER_STATEMENT = 10_000;
+
+/** When and where an event takes place. */
+export interface Schedule {
+  /** ISO 8601. */
+  readonly startsAt: string;
+  readonly timeZone: string;
+  /** Name and address in one line. */
+  readonly venue: string | null;
+}
+
+export interface MovePlan {
+  /** null if the event stays where and when it is. */
+  readonly move: EventMove | null;
+  readonly previous: Schedule;
+  /** The earliest refund deadline, because of this move or an earlier one. */
+  readonly reopenedUntil: Date | null;
+}
+
+export function scheduleOf({ startsAt, timeZone, venue }: EventDetails): Schedule {
+  return {
+    startsAt: startsAt.toISOString(),
+    timeZone,
+    venue: venue && [venue.name, venue.address ?? []].flat().join(', '),
+  };
+}
+
+/** A venue that was only removed from the file is no news to a buyer. */
+export function compareSchedules(from: Schedule, to: Schedule): Pick<EventMove, 'hasNewDate' | 'hasNewVenue'> {
+  return { hasNewDate: from.startsAt !== to.startsAt, hasNewVenue: to.venue !== null && from.venue !== to.venue };
+}
+
+export async function planMove(database: BookingDatabase, from: EventDetails, to: EventDetails): Promise<MovePlan> {
+  const previous = scheduleOf(from);
+  const now = Date.now();
+  const { hasNewDate, hasNewVenue } = compareSchedules(previous, scheduleOf(to));
+  const latest = await sql<{ until: Date | null }>`
+    SELECT refundable_until AS until FROM event_moves WHERE event_id = ${to.eventId}
+    ORDER BY moved_at DESC LIMIT 1`.execute(database);
+  const untilStart = (time: number): Date => new Date(Math.min(time, to.startsAt.getTime()));
+  const earlier = latest.rows[0]?.until ?? null;
+  const reopenedUntil = earlier && untilStart(earlier.getTime());
+  if (!(hasNewDate || hasNewVenue) || endOf(to).getTime() <= now) return { move: null, previous, reopenedUntil };
+  const { rows } = await sql<Pick<EventMove, 'orders' | 'notified'>>`
+    SELECT count(*) AS orders, count(email) AS notified FROM orders LEFT JOIN contacts ON order_id = id
+    WHERE event_id = ${to.eventId} AND status = 'CONFIRMED'`.execute(database);
+  const { orders = 0, notified = 0 } = rows[0] ?? {};
+  return {
+    move: { hasNewDate, hasNewVenue, orders, notified },
+    previous,
+    reopenedUntil: hasNewDate && orders > 0 ? untilStart(now + REOPENED_REFUNDS_MS) : reopenedUntil,
+  };
+}
+
+/** Call this late in a transaction, because no mail of a new order is recorded from here until the commit. */
+export async function recordMove(
+  transaction: BookingTransaction,
+  eventId: string,
+  { move, previous, reopenedUntil }: MovePlan,
+): Promise<void> {
+  if (move === null) return;
+  await sql`SELECT pg_advisory_xact_lock(${MOVE_LOCK})`.execute(transaction);
+  await sql`
+    INSERT INTO event_moves (event_id, moved_at, previous, refundable_until)
+    VALUES (${eventId}, clock_timestamp(), ${JSON.stringify(previous)}, ${reopenedUntil})`.execute(transaction);
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM orders WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(transaction);
+  const isLatest = sql`moved_at = (SELECT max(moved_at) FROM event_moves WHERE event_id = ${eventId})`;
+  for (let start = 0; start < rows.length; start += ORDERS_PER_STATEMENT) {
+    const orders = rows.slice(start, start + ORDERS_PER_STATEMENT).map(({ id }) => ({ orderId: id, eventId }));
+    await insertNotices(transaction, orders, isLatest);
+  }
+}
+
+export interface OrderOfEvent {
+  readonly orderId: string;
+  readonly eventId: string;
+}
+
+/** Adds the notices of the moves since these orders were placed. Store their contacts first. Idempotent. */
+export async function addMissedNotices(database: BookingDatabase, orders: readonly OrderOfEvent[]): Promise<void> {
+  if (orders.length === 0) return;
+  await inTransaction(database, async (transaction) => {
+    await sql`SELECT pg_advisory_xact_lock_shared(${MOVE_LOCK})`.execute(transaction);
+    const isMissed = sql`moved_at > (SELECT min(least(occurred_at, recorded_at)) FROM reservations WHERE order_id = given.order_id)`;
+    await insertNotices(transaction, orders, isMissed);
+  });
+}
+
+async function insertNotices(
+  transaction: BookingTransaction,
+  orders: readonly OrderOfEvent[],
+  isWanted: RawBuilder<unknown>,
+): Promise<void> {
+  await sql`
+    INSERT INTO mails (message_id, order_id, request)
+    SELECT encode(substr(sha256(uuid_send(order_id) || timestamptz_send(moved_at)), 1, 16), 'hex')::uuid, order_id,
+           jsonb_build_object('kind', 'moved', 'previous', previous, 'movedAt', extract(epoch FROM moved_at) * 1000)
+    FROM unnest(
+      ${orders.map(({ orderId }) => orderId)}::uuid[],
+      ${orders.map(({ eventId }) => eventId)}::text[]
+    ) AS given (order_id, event_id)
+    JOIN event_moves USING (event_id)
+    WHERE ${isWanted} AND (SELECT email IS NOT NULL FROM contacts WHERE order_id = given.order_id)
+    ORDER BY moved_at ON CONFLICT DO NOTHING`.execute(transaction);
+}
+
+/** For the person who applies the file. */
+export function describeMove({ hasNewDate, hasNewVenue, orders, notified }: EventMove): string {
+  const news = [hasNewDate ? 'date' : [], hasNewVenue ? 'venue' : []].flat().join(' and ');
+  const buyers = (count: number): string => `${count.toLocaleString('en')} buyer${count === 1 ? '' : 's'}`;
+  const rest = orders > notified ? `, and none to ${buyers(orders - notified)} without an e-mail address` : '';
+  return `this change sends a mail about the new ${news} to ${buyers(notified)}${rest}`;
+}

@@ -1,0 +1,249 @@
+import type { ReservationStatus, ReservedSeat } from '@seatlog/booking';
+import { type Hall, type HallSeat, type HallSection, type Logo, type StoredEvent } from '@seatlog/seating-plans';
+import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/definitions';
+import { type Selectable, sql } from 'kysely';
+import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
+import type { SeatsTable } from '../schema.ts';
+
+export type CatalogueEvent = StoredEvent;
+export type CatalogueSeat = HallSeat;
+
+/** A sold seat and its reservation. */
+export type LiveReservation = ReservedSeat;
+
+const NO_FLAGS: HallSeat['flags'] = [];
+
+function selectEvents(database: BookingDatabase) {
+  return database
+    .selectFrom('events')
+    .select(['id as eventId', 'name', 'venue', 'currency', 'sections', 'revision', 'test'])
+    .select(['time_zone as timeZone', 'starts_at as startsAt', 'ends_at as endsAt'])
+    .select(['sale_starts_at as saleStartsAt', 'sale_ends_at as saleEndsAt', 'refundable_until as refundableUntil'])
+    .select(['max_seats_per_order as maxSeatsPerOrder', 'cancelled_at as cancelledAt'])
+    .select(['description', 'organiser', 'require_contact as requireContact'])
+    .orderBy('starts_at')
+    .orderBy('id');
+}
+
+/** An event is over when it has ended, and its tickets can neither be bought nor cancelled. */
+export const isCurrent = sql<boolean>`
+  greatest(coalesce(ends_at, starts_at + ${DEFAULT_DURATION_MS} * interval '1 ms'), sale_ends_at, refundable_until) > now()`;
+
+/** Returns the events that are not over, sorted by start time. */
+export function readEvents(
+  database: BookingDatabase,
+  { includeOver = false }: { readonly includeOver?: boolean | undefined } = {},
+): Promise<CatalogueEvent[]> {
+  return selectEvents(database)
+    .$if(!includeOver, (query) => query.where(isCurrent))
+    .execute();
+}
+
+/** Returns a hash that changes when an event is added, changed or deleted, and when one is over. */
+export async function readCatalogueDigest(database: BookingDatabase): Promise<string> {
+  const { rows } = await sql<{ digest: string | null }>`
+    SELECT sum(hashtextextended(id, 2 * revision + (${isCurrent})::integer))::text AS digest FROM events`.execute(
+    database,
+  );
+  return rows[0]?.digest ?? '';
+}
+
+export interface SectionCounts {
+  readonly eventId: string;
+  readonly section: string;
+  /** For sale, including the sold ones. */
+  readonly seats: number;
+  /** Including those that an operator has issued. */
+  readonly blocked: number;
+  readonly sold: number;
+}
+
+export async function countSeats(database: BookingDatabase, eventIds: readonly string[]): Promise<SectionCounts[]> {
+  const { rows } = await sql<SectionCounts>`
+    SELECT seats.event_id AS "eventId", section, count(*) FILTER (WHERE seats.status = 'ON_SALE') AS seats,
+           count(*) FILTER (WHERE seats.status = 'BLOCKED') AS blocked,
+           count(reservations.id) FILTER (WHERE seats.status = 'ON_SALE') AS sold
+    FROM seats LEFT JOIN reservations ON seat_id = seats.id AND reservations.status = 'CONFIRMED'
+    WHERE seats.event_id = ANY(${eventIds}::text[]) GROUP BY seats.event_id, section`.execute(database);
+  return rows;
+}
+
+/** Also finds an event that is over. */
+export async function readEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent | null> {
+  return (await selectEvents(database).where('id', '=', eventId).executeTakeFirst()) ?? null;
+}
+
+export interface StoredLogo extends Logo {
+  readonly bytes: Buffer;
+}
+
+/** Returns null if the event does not exist, or has no logo. */
+export async function readLogo(database: BookingDatabase, eventId: string): Promise<StoredLogo | null> {
+  const { rows } = await sql<{ logo: Logo; bytes: Buffer }>`
+    SELECT organiser -> 'logo' AS logo, logo AS bytes FROM events WHERE id = ${eventId} AND logo IS NOT NULL`.execute(
+    database,
+  );
+  return rows[0] === undefined ? null : { ...rows[0].logo, bytes: rows[0].bytes };
+}
+
+/** The hall of an unknown event is empty. */
+export async function readHall(database: BookingDatabase, eventId: string): Promise<Hall> {
+  const event = await database
+    .selectFrom('events')
+    .select(['sections', 'drawing'])
+    .where('id', '=', eventId)
+    .executeTakeFirst();
+  if (event === undefined) return { categories: [], areas: [], stage: null, sections: [], seats: [] };
+  const rows = await database
+    .selectFrom('seats')
+    .select(seatColumns)
+    .where('event_id', '=', eventId)
+    .where('status', '<>', 'REMOVED')
+    .orderBy('ordinal')
+    .orderBy('section')
+    // Sort by length first, because most rows are numbers and 2 comes before 10.
+    .orderBy((builder) => builder.fn('length', ['row_name']))
+    .orderBy('row_name')
+    .orderBy('number')
+    .execute();
+  const described = new Map(event.sections.map((section) => [section.name, section]));
+  const groups = [...Map.groupBy(rows, ({ section }) => section)].map(([name, ofSection]) => ({
+    section: { name, ...described.get(name), ...(ofSection[0]?.ordinal === null ? { hasGaps: true } : {}) },
+    ofSection,
+  }));
+  return {
+    ...event.drawing,
+    sections: groups.map(({ section }) => section),
+    seats: groups.flatMap(({ section, ofSection }) => ofSection.map((row) => toSeat(row, section))),
+  };
+}
+
+/** Like `readHall`, with the removed sections and seats. */
+export async function readStoredHall(
+  database: BookingDatabase,
+  { eventId, sections }: CatalogueEvent,
+): Promise<StoredHall> {
+  const hall = await readHall(database, eventId);
+  const rows = await database
+    .selectFrom('seats')
+    .select(seatColumns)
+    .where('event_id', '=', eventId)
+    .where('status', '=', 'REMOVED')
+    .orderBy('id')
+    .execute();
+  const current = new Set(hall.sections.map(({ name }) => name));
+  return {
+    ...hall,
+    removedSections: sections.filter(({ name }) => !current.has(name)),
+    removedSeats: rows.map((row) => toSeat(row, { name: row.section })),
+  };
+}
+
+/** Returns the seats in the order of the hall, including blocked ones. */
+export async function readSeats(database: BookingDatabase, eventId: string): Promise<readonly CatalogueSeat[]> {
+  return (await readHall(database, eventId)).seats;
+}
+
+/** Returns seats by id, for tickets. Includes those of events that are over, and removed seats, which are blocked. */
+export async function findSeats(
+  database: BookingDatabase,
+  seatIds: readonly string[],
+): Promise<Map<string, CatalogueSeat>> {
+  const rows = await database
+    .selectFrom('seats')
+    .select([...seatColumns, 'event_id'])
+    .where('id', '=', anyOf(seatIds))
+    .execute();
+  const seats = new Map<string, CatalogueSeat>();
+  for (const [eventId, ofEvent] of Map.groupBy(rows, (row) => row.event_id)) {
+    const event = await readEvent(database, eventId);
+    const sections = new Map(event?.sections.map((section) => [section.name, section]));
+    for (const row of ofEvent) seats.set(row.id, toSeat(row, sections.get(row.section) ?? { name: row.section }));
+  }
+  return seats;
+}
+
+const seatColumns = [
+  'id',
+  'section',
+  'row_name',
+  'number',
+  'price',
+  'row_label',
+  'seat_label',
+  'category',
+  'x',
+  'y',
+  'flags',
+  'ordinal',
+  'status',
+] as const;
+
+function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>, section: HallSection): HallSeat {
+  const sectionLabel = section.title ?? section.name;
+  return {
+    seatId: row.id,
+    section: section.name,
+    row: row.row_name,
+    number: row.number,
+    sectionLabel,
+    rowLabel: row.row_label ?? row.row_name,
+    seatLabel: row.seat_label ?? String(row.number),
+    category: row.category ?? sectionLabel,
+    price: row.price,
+    position: row.x === null || row.y === null ? null : { x: row.x, y: row.y },
+    flags: row.flags.length === 0 ? NO_FLAGS : row.flags,
+    blocked: row.status !== 'ON_SALE',
+    standing: section.standing ?? false,
+  };
+}
+
+/** Returns those of the events that have ever had a reservation. */
+export async function findEventsWithSales(database: BookingDatabase, eventIds: readonly string[]): Promise<string[]> {
+  // With ORDER BY, the planner uses the index even if one event has nearly all reservations.
+  const { rows } = await sql<{ id: string }>`
+    SELECT id FROM unnest(${eventIds}::text[]) AS requested (id)
+    WHERE id = (SELECT event_id FROM reservations WHERE event_id >= requested.id ORDER BY event_id LIMIT 1)`.execute(
+    database,
+  );
+  return rows.map(({ id }) => id);
+}
+
+/** Returns the ids of the event's seats that have ever had a reservation. All others are free. */
+export async function readReservedSeats(database: BookingDatabase, eventId: string): Promise<string[]> {
+  const rows = await database
+    .selectFrom('reservations')
+    .select('seat_id')
+    .distinct()
+    .where('event_id', '=', eventId)
+    .execute();
+  return rows.map((row) => row.seat_id);
+}
+
+/** Probes the index once per seat, because the planner has no statistics when a sale starts on an empty table. */
+export async function readLiveReservations(
+  database: BookingDatabase,
+  seatIds: readonly string[],
+): Promise<LiveReservation[]> {
+  const { rows } = await sql<LiveReservation>`
+    SELECT seat_id AS "seatId", order_id AS "orderId", r.id AS "reservationId", epoch
+    FROM unnest(${seatIds}::text[]) AS requested (id)
+    CROSS JOIN LATERAL (
+      SELECT * FROM reservations WHERE seat_id = requested.id AND status = 'CONFIRMED' LIMIT 1
+    ) AS r`.execute(database);
+  return rows;
+}
+
+/** Omits unknown reservations. */
+export async function readReservationStatuses(
+  database: BookingDatabase,
+  reservationIds: readonly string[],
+): Promise<Map<string, ReservationStatus>> {
+  const rows = await database
+    .selectFrom('reservations')
+    .select(['id', 'status'])
+    .where('id', '=', anyOf(reservationIds))
+    .execute();
+  return new Map(rows.map(({ id, status }) => [id, status]));
+}

@@ -1,0 +1,76 @@
+/**
+ * Keeps a service from working on a schema that is older than it needs (T35). Until the database has all migrations of
+ * this release, the service's connections fail as in an outage, it is not ready, and its consumers join no group. The
+ * previous release therefore keeps its requests and partitions while provisioning runs, or has failed.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '@seatlog/runtime';
+import type { HealthRegistry, Logger } from '@seatlog/service';
+import type pg from 'pg';
+import { fileOf, type Migration, readMigrations } from '../migration-files.ts';
+import { type BookingDatabase, type DatabaseOptions, openDatabase } from './database.ts';
+
+const RETRY_MS = 1000;
+const UNDEFINED_TABLE = '42P01';
+
+class SchemaBehindError extends Error {
+  override readonly name = 'SchemaBehindError';
+  readonly code = 'SCHEMA_BEHIND';
+}
+
+interface Service {
+  readonly health: HealthRegistry;
+  readonly logger: Logger;
+  readonly stopping: AbortSignal;
+}
+
+export interface GatedDatabase {
+  readonly database: BookingDatabase;
+  /** Resolves after the first attempt to read the schema, whatever its result. */
+  readonly checked: Promise<void>;
+}
+
+export function openGatedDatabase(options: DatabaseOptions, { health, logger, stopping }: Service): GatedDatabase {
+  let problem: string | null = 'the schema has not been read yet';
+  health.registerPrecondition('schema', () => problem);
+  const database = openDatabase({
+    ...options,
+    checkConnection: async (client) => {
+      if (problem !== null) await requireMigrations(client);
+      problem = null;
+    },
+  });
+  const check = (): Promise<void> =>
+    database
+      .connection()
+      .execute(async () => {})
+      .catch((error: unknown) => {
+        const reason = errorMessage(error);
+        if (problem === null || problem === reason) return;
+        problem = reason;
+        logger.warn({ reason }, 'waiting for the schema');
+      });
+  const keepChecking = async (): Promise<void> => {
+    while (problem !== null && !stopping.aborted) await sleep(RETRY_MS, undefined, { ref: false }).then(check);
+  };
+  const checked = check();
+  void checked.then(keepChecking);
+  return { database, checked };
+}
+
+/** Further migrations do no harm, because each release must be able to run beside the next one. */
+async function requireMigrations(client: pg.Client): Promise<void> {
+  const applied = await client
+    .query<Pick<Migration, 'version' | 'name'>>('SELECT version, name FROM schema_migrations')
+    .then(({ rows }) => rows.map(fileOf))
+    .catch((error: unknown): string[] => {
+      if ((error as { code?: unknown }).code === UNDEFINED_TABLE) return [];
+      throw error;
+    });
+  const missing = readMigrations()
+    .map(fileOf)
+    .find((file) => !applied.includes(file));
+  if (missing !== undefined) {
+    throw new SchemaBehindError(`the database lacks the migration ${missing}; run the provisioning of this release`);
+  }
+}

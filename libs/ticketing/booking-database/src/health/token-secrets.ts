@@ -1,0 +1,34 @@
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../connection/database.ts';
+
+/** Secrets are named by their fingerprints. */
+export interface SecretUse {
+  readonly service: string;
+  readonly signs: string;
+  /** Empty for a service that checks no signature. */
+  readonly accepts: readonly string[];
+}
+
+export async function announceSecrets(database: BookingDatabase, use: SecretUse, forMs: number): Promise<void> {
+  await sql`
+    INSERT INTO token_secrets
+    VALUES (${use.service}, ${use.signs}, ${use.accepts}::text[], now() + ${forMs} * interval '1 millisecond')
+    ON CONFLICT (service, signs, accepts) DO UPDATE SET used_until = excluded.used_until`.execute(database);
+}
+
+/** Returns the running services that refuse what this one signs, or sign what it refuses. */
+export async function findOtherSecrets(database: BookingDatabase, { signs, accepts }: SecretUse): Promise<SecretUse[]> {
+  const { rows } = await sql<SecretUse>`
+    SELECT service, signs, accepts FROM token_secrets WHERE used_until > now()
+      AND (accepts <> '{}' AND ${signs} <> ALL(accepts) OR ${accepts.length > 0} AND signs <> ALL(${accepts}::text[]))
+    ORDER BY 1, 2`.execute(database);
+  return rows;
+}
+
+/** Returns each secret once that a stopped service has signed with, and that is no longer accepted. */
+export async function takeRetiredSecrets(database: BookingDatabase, { accepts }: SecretUse): Promise<string[]> {
+  const { rows } = await sql<{ signs: string }>`
+    DELETE FROM token_secrets WHERE used_until <= now() AND signs <> ALL(${accepts}::text[])
+    RETURNING signs`.execute(database);
+  return [...new Set(rows.map(({ signs }) => signs))];
+}

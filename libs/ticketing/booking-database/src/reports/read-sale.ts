@@ -1,0 +1,65 @@
+/** The state of a sale, for the back office. */
+import type { OrderStatus } from '@seatlog/booking';
+import { sql } from 'kysely';
+import type { BookingDatabase } from '../connection/database.ts';
+
+/** The names of ghost buyers, and of the buyers of a load test. */
+const SIMULATED_BUYER = '^(ghost-|load-[0-9a-z]+-[0-9]+$)';
+const MINUTES = 20;
+const MAX_PENDING_ORDERS = 5;
+
+export interface SeatSale {
+  readonly seatId: string;
+  readonly isSold: boolean;
+  /** What the current owner has paid. */
+  readonly paid: number;
+  /** Time since a reservation of the seat was last recorded or ended. */
+  readonly ageMs: number;
+}
+
+export interface PendingOrder {
+  readonly orderId: string;
+  readonly ageMs: number;
+  readonly seats: number;
+  readonly recordedSeats: number;
+}
+
+export interface SaleRows {
+  /** Seats that have ever been reserved. */
+  readonly seats: readonly SeatSale[];
+  readonly orders: ReadonlyMap<OrderStatus, number>;
+  /** The oldest ones. */
+  readonly pendingOrders: readonly PendingOrder[];
+  /** Seats sold per minute, up to the current one. `ghosts` are all simulated buyers, who are known by their names. */
+  readonly minutes: readonly { readonly people: number; readonly ghosts: number }[];
+}
+
+export async function readSale(database: BookingDatabase, eventId: string): Promise<SaleRows> {
+  const orders = await sql<{ status: OrderStatus; count: number }>`
+    SELECT status, count(*) FROM orders WHERE event_id = ${eventId} GROUP BY status`.execute(database);
+  const pendingOrders = await sql<PendingOrder>`
+    SELECT id AS "orderId", jsonb_array_length(seats) AS seats,
+           (extract(epoch FROM now() - created_at) * 1000)::float8 AS "ageMs",
+           (SELECT count(*) FROM reservations WHERE order_id = orders.id) AS "recordedSeats"
+    FROM orders WHERE status = 'PENDING' AND event_id = ${eventId}
+    ORDER BY created_at LIMIT ${MAX_PENDING_ORDERS}`.execute(database);
+  const minutes = await sql<SaleRows['minutes'][number]>`
+    SELECT count(*) FILTER (WHERE user_id !~ ${SIMULATED_BUYER}) AS people,
+           count(*) FILTER (WHERE user_id ~ ${SIMULATED_BUYER}) AS ghosts
+    FROM generate_series(0, ${MINUTES - 1}) AS ago
+    LEFT JOIN reservations ON event_id = ${eventId} AND status <> 'REJECTED'
+      AND occurred_at > now() - ${MINUTES} * interval '1 minute'
+      AND date_trunc('minute', occurred_at) = date_trunc('minute', now()) - ago * interval '1 minute'
+    GROUP BY ago ORDER BY ago DESC`.execute(database);
+  const seats = await sql<SeatSale>`
+    SELECT seat_id AS "seatId", bool_or(status = 'CONFIRMED') AS "isSold",
+           coalesce(sum(price) FILTER (WHERE status = 'CONFIRMED'), 0) AS paid,
+           (extract(epoch FROM now() - max(coalesce(ended_at, recorded_at))) * 1000)::float8 AS "ageMs"
+    FROM reservations WHERE event_id = ${eventId} GROUP BY seat_id`.execute(database);
+  return {
+    seats: seats.rows,
+    orders: new Map(orders.rows.map(({ status, count }) => [status, count])),
+    pendingOrders: pendingOrders.rows,
+    minutes: minutes.rows,
+  };
+}
