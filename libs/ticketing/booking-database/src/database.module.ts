@@ -1,20 +1,18 @@
 import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestjs/common';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
+import { CatalogueRepository } from './catalogue/catalogue-repository.ts';
 import { checkDatabaseAtStart } from './connection/check-database.ts';
 import { type BookingDatabase, type DatabaseOptions, openDatabase } from './connection/database.ts';
 import { openGatedDatabase } from './connection/schema-gate.ts';
+import { DeadLetterRepository } from './dead-letters/dead-letter-repository.ts';
+import { DiskRepository } from './health/disk-repository.ts';
+import { SecretRepository } from './health/secret-repository.ts';
 import { StallReports } from './health/stuck-work-reports.ts';
-import {
-  CatalogueRepository,
-  DeadLetterRepository,
-  DiskRepository,
-  OrderRepository,
-  OutboxRepository,
-  PaymentRepository,
-  SecretRepository,
-  StuckWorkRepository,
-} from './repositories.ts';
+import { StuckWorkRepository } from './health/stuck-work-repository.ts';
+import { OrderRepository } from './orders/order-repository.ts';
+import { OutboxRepository } from './outbox/outbox-repository.ts';
+import { PaymentRepository } from './payments/payment-repository.ts';
 import { ContactRepository } from './tickets/contact-repository.ts';
 import { MailRepository } from './tickets/mail-repository.ts';
 import { TicketRepository } from './tickets/ticket-repository.ts';

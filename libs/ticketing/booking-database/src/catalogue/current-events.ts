@@ -1,6 +1,6 @@
 import { FailingItems, type Logger } from '@seatlog/service';
 import { isOutage } from '../connection/database-error.ts';
-import type { CatalogueRepository } from '../repositories.ts';
+import type { CatalogueRepository } from './catalogue-repository.ts';
 import type { EventWithHall } from './packed-halls.ts';
 import type { CatalogueEvent } from './read-catalogue.ts';
 

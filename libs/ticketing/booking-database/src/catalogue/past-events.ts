@@ -1,6 +1,6 @@
 import { BookingProblem } from '@seatlog/booking';
 import { LRUCache } from 'lru-cache';
-import type { CatalogueRepository } from '../repositories.ts';
+import type { CatalogueRepository } from './catalogue-repository.ts';
 import type { EventWithHall } from './packed-halls.ts';
 
 const MAX_EVENTS = 8;

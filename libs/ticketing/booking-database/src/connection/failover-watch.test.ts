@@ -3,9 +3,9 @@ import { query, SilentRelay, startPostgres, type PostgresServer } from '@seatlog
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { OrderRepository } from '../orders/order-repository.ts';
 import { listenForOutbox } from '../outbox/listen-for-outbox.ts';
 import { OUTBOX_CHANNEL } from '../outbox/outbox-channel.ts';
-import { OrderRepository } from '../repositories.ts';
 import { openDatabase } from './database.ts';
 import { isTransientDatabaseError } from './database-error.ts';
 

@@ -1,7 +1,7 @@
 import { Dependencies } from '@nestjs/common';
 import { withTimeout } from '@seatlog/runtime';
 import { addGauge, HealthRegistry, Registry } from '@seatlog/service';
-import { DiskRepository } from '../repositories.ts';
+import { DiskRepository } from './disk-repository.ts';
 
 const MAX_RESULT_AGE_MS = 2000;
 /** Shorter than the deadline of a health check. A database that is slow or unavailable keeps its last result. */

@@ -3,7 +3,7 @@ import { acceptedSecrets, fingerprintOf, type TokenSecrets } from '@seatlog/book
 import { abortable, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop, Gauge, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME } from '@seatlog/service/nest';
-import { SecretRepository } from '../repositories.ts';
+import { SecretRepository } from './secret-repository.ts';
 import type { SecretUse } from './token-secrets.ts';
 
 const CHECK_INTERVAL_MS = 5000;

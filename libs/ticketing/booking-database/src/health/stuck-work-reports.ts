@@ -3,8 +3,8 @@ import { Dependencies, type OnApplicationBootstrap, type OnModuleDestroy } from 
 import { abortable, describeClockOffset, MAX_CLOCK_OFFSET_MS, measureClockOffset } from '@seatlog/runtime';
 import { addLabelledGauge, BackgroundLoop, HealthRegistry, type Logger, type Registry } from '@seatlog/service';
 import { LOGGER, SERVICE_NAME } from '@seatlog/service/nest';
-import { StuckWorkRepository } from '../repositories.ts';
 import { type FailingGroup, WRONG_CLOCK } from './stuck-work.ts';
+import { StuckWorkRepository } from './stuck-work-repository.ts';
 
 const CHECK_INTERVAL_MS = 5000;
 /** A stall that has ended stays in the console for at most this long. */

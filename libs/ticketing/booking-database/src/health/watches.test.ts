@@ -2,9 +2,10 @@ import { createLogger, HealthRegistry, Registry } from '@seatlog/service';
 import { sql } from 'kysely';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { openDatabase } from '../connection/database.ts';
-import { DiskRepository, SecretRepository } from '../repositories.ts';
 import { databaseFixture } from '../testing/database-fixture.ts';
+import { DiskRepository } from './disk-repository.ts';
 import { DiskWatch } from './disk-watch.ts';
+import { SecretRepository } from './secret-repository.ts';
 import { SecretWatch } from './secret-watch.ts';
 
 const stored = await databaseFixture();

@@ -1,0 +1,21 @@
+import { repositoryOf } from '../connection/repository-of.ts';
+import {
+  allowForAppendTime,
+  claimOutbox,
+  deleteFromOutbox,
+  isOutboxEmpty,
+  outboxBacklog,
+  postponeOutbox,
+  unexplainedBacklog,
+} from './outbox.ts';
+
+/** Messages that wait for the relay. */
+export class OutboxRepository extends repositoryOf({
+  allowForAppendTime,
+  claimOutbox,
+  deleteFromOutbox,
+  postponeOutbox,
+  isOutboxEmpty,
+  outboxBacklog,
+  unexplainedBacklog,
+}) {}

@@ -1,0 +1,44 @@
+import { repositoryOf } from '../connection/repository-of.ts';
+import { readAgreedTime } from '../health/clocks.ts';
+import {
+  claimPayments,
+  closePayment,
+  postponePayment,
+  recheckChangedPayments,
+  recheckPayment,
+  renewClaims,
+  repayPayment,
+  retryPayment,
+  retryRefundsOfEvent,
+  savePayments,
+  wakePayments,
+  wakePaymentsOfOrders,
+} from './payments.ts';
+import { paymentBacklog, readEventMoney, readPayment, readPaymentsOfOrder } from './read-money.ts';
+import { findOrphans, wakeUnsettledCurrentPayments, wakeUnsettledPayments } from './reconcile-payments.ts';
+import { readStuckPayments } from './stuck-payments.ts';
+
+/** What the provider has done with the money of each order, and what it still has to do. */
+export class PaymentRepository extends repositoryOf({
+  wakePayments,
+  wakePaymentsOfOrders,
+  recheckPayment,
+  recheckChangedPayments,
+  retryPayment,
+  retryRefundsOfEvent,
+  repayPayment,
+  closePayment,
+  claimPayments,
+  renewClaims,
+  savePayments,
+  postponePayment,
+  wakeUnsettledPayments,
+  wakeUnsettledCurrentPayments,
+  findOrphans,
+  readAgreedTime,
+  readPayment,
+  readPaymentsOfOrder,
+  readEventMoney,
+  readStuckPayments,
+  paymentBacklog,
+}) {}
