@@ -3,9 +3,9 @@
  * Pure: no I/O, clock or randomness. Times are in milliseconds since the epoch.
  */
 export { DEFAULT_SEATS_PER_ORDER, MAX_IDEMPOTENCY_KEY_LENGTH, MAX_SEATS_PER_ORDER } from './limits.ts';
-export { eventIdOf, eventIdSchema, formatSeatId, seatIdSchema, seatLabelOf, sectionOf } from './seat-id.ts';
-export { featuredEventsField, featuredFirst } from './featured-events.ts';
-export { refundProblem, saleProblem, type EventTimes } from './event-times.ts';
+export { eventIdOf, eventIdSchema, formatSeatId, seatIdSchema, seatLabelOf, sectionOf } from './seats/seat-id.ts';
+export { featuredEventsField, featuredFirst } from './settings/featured-events.ts';
+export { refundProblem, saleProblem, type EventTimes } from './orders/event-times.ts';
 export {
   amountSchema,
   currencySchema,
@@ -17,7 +17,7 @@ export {
   moneySchema,
   totalSchema,
   type Money,
-} from './money.ts';
+} from './payments/money.ts';
 export {
   refundRequestedSchema,
   userIdSchema,
@@ -25,12 +25,12 @@ export {
   type RefundRequested,
   type ReservationCreated,
   type ReservationEvent,
-} from './reservation-events.ts';
-export { NewerRecordError, versionProblem } from './format-version.ts';
-export type { PaymentEntry } from './payment-entry.ts';
-export type { PaymentEvent } from './payment-events.ts';
+} from './records/reservation-events.ts';
+export { NewerRecordError, versionProblem } from './records/format-version.ts';
+export type { PaymentEntry } from './records/payment-entry.ts';
+export type { PaymentEvent } from './records/payment-events.ts';
 /** @public The services of `nx g consumer` import these. */
-export type { OrderConfirmed, SeatsEnded } from './payment-events.ts';
+export type { OrderConfirmed, SeatsEnded } from './records/payment-events.ts';
 export {
   cancellationReasonOf,
   nextStep,
@@ -51,9 +51,15 @@ export {
   type SettlementStep,
   withProviderState,
   withRefund,
-} from './settlement.ts';
-export { addTotals, type MinuteTotals, STATISTICS_VERSION, type StatisticsRecord, totalsOf } from './minute-totals.ts';
-export type { SeatState } from './seat-state.ts';
+} from './payments/settlement.ts';
+export {
+  addTotals,
+  type MinuteTotals,
+  STATISTICS_VERSION,
+  type StatisticsRecord,
+  totalsOf,
+} from './records/minute-totals.ts';
+export type { SeatState } from './records/seat-state.ts';
 export {
   decodeOrNull,
   eventStatistics,
@@ -66,9 +72,15 @@ export {
   shopChanges,
   simulatedPayments,
   waitingRoom,
-} from './topics.ts';
-export { partitionKey, partitionKeyTypes, type PartitionKeyType } from './partition-key.ts';
-export { orderIdOf, refundIdOf, requestFingerprint, reservationIdOf, paymentMessageIdOf } from './identifiers.ts';
+} from './records/topics.ts';
+export { partitionKey, partitionKeyTypes, type PartitionKeyType } from './records/partition-key.ts';
+export {
+  orderIdOf,
+  refundIdOf,
+  requestFingerprint,
+  reservationIdOf,
+  paymentMessageIdOf,
+} from './orders/identifiers.ts';
 export {
   hasFailed,
   isLive,
@@ -81,7 +93,7 @@ export {
   type ShopCancellationReason,
   type StoredOrder,
   type StoredReservation,
-} from './reservation-state.ts';
+} from './orders/reservation-state.ts';
 export {
   type Edition,
   type EventEdited,
@@ -89,12 +101,17 @@ export {
   MAX_RESOLVED_OFFSETS,
   type ShopChange,
   supersedes,
-} from './shop-changes.ts';
-export type { Ending, Outcomes } from './outcomes.ts';
-export type { Decision } from './decision.ts';
-export { ReservationLedger, type EventSource, type LedgerChanges, type StoredState } from './reservation-ledger.ts';
-export type { ReservedSeat, SeatUpdate } from './seat-update.ts';
-export { MAX_SPEED_AGE_MS, type WorkerReport } from './worker-report.ts';
+} from './records/shop-changes.ts';
+export type { Ending, Outcomes } from './orders/outcomes.ts';
+export type { Decision } from './orders/decision.ts';
+export {
+  ReservationLedger,
+  type EventSource,
+  type LedgerChanges,
+  type StoredState,
+} from './orders/reservation-ledger.ts';
+export type { ReservedSeat, SeatUpdate } from './seats/seat-update.ts';
+export { MAX_SPEED_AGE_MS, type WorkerReport } from './records/worker-report.ts';
 export {
   type AdmissionControl,
   admissionControlSchema,
@@ -107,10 +124,10 @@ export {
   queueRecordSchema,
   type SaleTimes,
   WHOLE_SHOP,
-} from './queue-record.ts';
-export { captureRequest, returnRequest } from './payment-requests.ts';
-export { SeatTexts } from './seat-texts.ts';
-export { SoldSeats } from './sold-seats.ts';
+} from './records/queue-record.ts';
+export { captureRequest, returnRequest } from './payments/payment-requests.ts';
+export { SeatTexts } from './seats/seat-texts.ts';
+export { SoldSeats } from './seats/sold-seats.ts';
 export {
   lockedAt,
   normalizeSeatIds,
@@ -118,10 +135,10 @@ export {
   reservationCreatedEvents,
   seatReturnedEvents,
   type PlacedOrder,
-} from './order-request.ts';
-export { type Contact, contactFields, contactOf, emailSchema, searchForm } from './contact.ts';
-export { authorizedAmount, type IssueKind, issueKindOf, issueKinds } from './issued-orders.ts';
-export { roughPattern, searchPattern, sortForm, surnameOf } from './name-search.ts';
+} from './orders/order-request.ts';
+export { type Contact, contactFields, contactOf, emailSchema, searchForm } from './buyers/contact.ts';
+export { authorizedAmount, type IssueKind, issueKindOf, issueKinds } from './orders/issued-orders.ts';
+export { roughPattern, searchPattern, sortForm, surnameOf } from './buyers/name-search.ts';
 export {
   declaredDetails,
   describeDetails,
@@ -130,9 +147,9 @@ export {
   orderDetailFields,
   type OrderDetails,
 } from './order-details.ts';
-export { orderNumberOf, signTicketCode, verifyTicketCode } from './ticket-code.ts';
-export { signSession, verifySession } from './session.ts';
-export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecrets } from './signature.ts';
-export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './status-token.ts';
+export { orderNumberOf, signTicketCode, verifyTicketCode } from './tokens/ticket-code.ts';
+export { signSession, verifySession } from './tokens/session.ts';
+export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecrets } from './tokens/signature.ts';
+export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './tokens/status-token.ts';
 export { BookingProblem, problems, type ProblemCode, type ProblemDefinition } from './problems.ts';
-export { type Acceptance, decodeAcceptance, encodeAcceptance } from './acceptance.ts';
+export { type Acceptance, decodeAcceptance, encodeAcceptance } from './orders/acceptance.ts';

@@ -2,11 +2,11 @@
  * An in-memory replacement for the database. It stores orders and reservations, loads exactly what the SQL statements
  * load for a batch, and throws where a unique index would be violated.
  */
-import { ReservationLedger, type LedgerChanges } from '../reservation-ledger.ts';
-import type { Decision } from '../decision.ts';
-import type { RefundRequested, ReservationEvent } from '../reservation-events.ts';
-import { isLive, type StoredOrder, type StoredReservation } from '../reservation-state.ts';
-import type { SeatUpdate } from '../seat-update.ts';
+import type { Decision } from '../orders/decision.ts';
+import { ReservationLedger, type LedgerChanges } from '../orders/reservation-ledger.ts';
+import { isLive, type StoredOrder, type StoredReservation } from '../orders/reservation-state.ts';
+import type { RefundRequested, ReservationEvent } from '../records/reservation-events.ts';
+import type { SeatUpdate } from '../seats/seat-update.ts';
 
 export const NOW = 1_800_000_000_000;
 

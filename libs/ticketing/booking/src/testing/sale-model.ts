@@ -3,16 +3,16 @@
  * partitions, and a worker that may crash before committing its offsets. Steps consist of small numbers, so that a
  * random list of steps is a random interleaving.
  */
-import { orderIdOf } from '../identifiers.ts';
+import { orderIdOf } from '../orders/identifiers.ts';
 import {
   normalizeSeatIds,
   reservationCancelledEvents,
   reservationCreatedEvents,
   type PlacedOrder,
-} from '../order-request.ts';
-import type { ReservationEvent } from '../reservation-events.ts';
-import type { OrderStatus } from '../reservation-state.ts';
-import type { SeatUpdate } from '../seat-update.ts';
+} from '../orders/order-request.ts';
+import type { OrderStatus } from '../orders/reservation-state.ts';
+import type { ReservationEvent } from '../records/reservation-events.ts';
+import type { SeatUpdate } from '../seats/seat-update.ts';
 import { NOW, InMemoryReservationStore } from './reservation-store.ts';
 
 const PARTITIONS = 3;

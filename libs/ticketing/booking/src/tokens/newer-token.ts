@@ -1,5 +1,5 @@
-import { versionProblem } from './format-version.ts';
-import { BookingProblem } from './problems.ts';
+import { BookingProblem } from '../problems.ts';
+import { versionProblem } from '../records/format-version.ts';
 
 const VERSIONED = /^(([1-9]\d{0,5})\..*)\.([\w-]+)$/;
 

@@ -14,9 +14,9 @@
  * An order stays CONFIRMED while it has a seat that was not returned.
  * REJECTED and CANCELLED are final. Each reservation that ends in one of them is refunded exactly once.
  */
-import type { Money } from './money.ts';
-import { detailsOf, type OrderDetails } from './order-details.ts';
-import type { OrderSeat, ReservationEvent } from './reservation-events.ts';
+import { detailsOf, type OrderDetails } from '../order-details.ts';
+import type { Money } from '../payments/money.ts';
+import type { OrderSeat, ReservationEvent } from '../records/reservation-events.ts';
 
 export const reservationStatuses = ['CONFIRMED', 'REJECTED', 'CANCELLED'] as const;
 export type ReservationStatus = (typeof reservationStatuses)[number];

@@ -6,20 +6,21 @@
  * the highest epoch, the reservation with the event's id, the event's order and all reservations of that order. It
  * then applies the events in log order and writes `changes()`.
  */
-import { decide, type Decision } from './decision.ts';
-import { refundIdOf, reservationIdOf } from './identifiers.ts';
-import { issueKindOf } from './issued-orders.ts';
-import { reservationCancelledEvents } from './order-request.ts';
-import { orderEndingOf, type Outcomes, statusAfter } from './outcomes.ts';
-import type { PaymentEvent } from './payment-events.ts';
-import { captureRequest, returnRequest } from './payment-requests.ts';
+import { captureRequest, returnRequest } from '../payments/payment-requests.ts';
+import type { PaymentEvent } from '../records/payment-events.ts';
 import type {
   OrderSeat,
   RefundRequested,
   ReservationCancelled,
   ReservationCreated,
   ReservationEvent,
-} from './reservation-events.ts';
+} from '../records/reservation-events.ts';
+import type { SeatUpdate } from '../seats/seat-update.ts';
+import { decide, type Decision } from './decision.ts';
+import { refundIdOf, reservationIdOf } from './identifiers.ts';
+import { issueKindOf } from './issued-orders.ts';
+import { reservationCancelledEvents } from './order-request.ts';
+import { orderEndingOf, type Outcomes, statusAfter } from './outcomes.ts';
 import {
   hasFailed,
   isLive,
@@ -32,7 +33,6 @@ import {
   type StoredOrder,
   type StoredReservation,
 } from './reservation-state.ts';
-import type { SeatUpdate } from './seat-update.ts';
 
 /** Position of an event in its topic. */
 export interface EventSource {

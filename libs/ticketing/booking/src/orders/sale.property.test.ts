@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { SaleModel, type SaleStep } from '../testing/sale-model.ts';
 import { isLive } from './reservation-state.ts';
-import { SaleModel, type SaleStep } from './testing/sale-model.ts';
 
 const steps: fc.Arbitrary<SaleStep> = fc.record({
   type: fc.constantFrom('buy', 'buy', 'retry', 'expire', 'work', 'work', 'crash', 'cancel', 'give-up'),

@@ -2,9 +2,9 @@
  * What the response to an accepted order is built from. Redis keeps it for retries instead of the response, which is four
  * times as long. The format is a JSON array, so it differs from the responses that releases up to 0.3.0 have stored.
  */
+import { readStatusToken } from '../tokens/status-token.ts';
 import type { PlacedOrder } from './order-request.ts';
 import type { EventSource } from './reservation-ledger.ts';
-import { readStatusToken } from './status-token.ts';
 
 export interface Acceptance {
   readonly order: PlacedOrder;

@@ -1,4 +1,4 @@
-import { BookingProblem } from './problems.ts';
+import { BookingProblem } from '../problems.ts';
 
 export interface EventTimes {
   /** null if the sale has no start. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { totalSchema } from './money.ts';
+import { totalSchema } from '../payments/money.ts';
 
 /** Entry in the ledger of the in-process simulator of a payment provider. */
 export const paymentEntrySchema = z.discriminatedUnion('type', [

@@ -1,6 +1,6 @@
 /** Amounts are integers in the minor unit of ISO 4217: cents for EUR, whole yen for JPY. */
 import { z } from 'zod';
-import { MAX_SEATS_PER_ORDER } from './limits.ts';
+import { MAX_SEATS_PER_ORDER } from '../limits.ts';
 
 /** Largest `integer` of PostgreSQL. */
 export const MAX_AMOUNT = 2_147_483_647;

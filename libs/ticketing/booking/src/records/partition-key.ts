@@ -5,7 +5,7 @@
  *
  * Set the same PARTITION_KEY in all services, and change it only while the workers have no lag.
  */
-import { eventIdOf, sectionOf } from './seat-id.ts';
+import { eventIdOf, sectionOf } from '../seats/seat-id.ts';
 
 export const partitionKeyTypes = ['seat', 'section', 'event', 'user'] as const;
 

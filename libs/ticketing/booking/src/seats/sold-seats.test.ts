@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { reservationCreatedEvents } from './order-request.ts';
-import type { RefundRequested, ReservationEvent } from './reservation-events.ts';
+import { reservationCreatedEvents } from '../orders/order-request.ts';
+import type { RefundRequested, ReservationEvent } from '../records/reservation-events.ts';
+import { InMemoryReservationStore, NOW } from '../testing/reservation-store.ts';
+import { SaleModel, type SaleStep } from '../testing/sale-model.ts';
 import { SoldSeats } from './sold-seats.ts';
-import { InMemoryReservationStore, NOW } from './testing/reservation-store.ts';
-import { SaleModel, type SaleStep } from './testing/sale-model.ts';
 
 type Topics = readonly (readonly (ReservationEvent | RefundRequested | { readonly deadLetter: string })[])[];
 

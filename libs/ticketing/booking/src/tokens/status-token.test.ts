@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { orderIdOf } from './identifiers.ts';
-import { MAX_SEATS_PER_ORDER } from './limits.ts';
-import { MAX_AMOUNT } from './money.ts';
-import { type PlacedOrder, reservationCancelledEvents } from './order-request.ts';
+import { MAX_SEATS_PER_ORDER } from '../limits.ts';
+import { orderIdOf } from '../orders/identifiers.ts';
+import { type PlacedOrder, reservationCancelledEvents } from '../orders/order-request.ts';
+import { MAX_AMOUNT } from '../payments/money.ts';
+import { reservationEvents } from '../records/topics.ts';
 import { createSignature } from './signature.ts';
 import { signStatusToken, MAX_TOKEN_LENGTH, verifyStatusToken } from './status-token.ts';
-import { reservationEvents } from './topics.ts';
 
 const SECRET = 'a secret of thirty-two characters';
 

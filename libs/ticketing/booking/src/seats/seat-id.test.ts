@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { partitionKey } from './partition-key.ts';
+import { partitionKey } from '../records/partition-key.ts';
 import { eventIdOf, formatSeatId, seatIdSchema, seatLabelOf, sectionOf } from './seat-id.ts';
 
 const places = fc.record({

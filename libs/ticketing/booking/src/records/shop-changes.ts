@@ -3,9 +3,9 @@
  * restored database gets them back (T19). None has personal data of a buyer. Times are in milliseconds since the epoch.
  */
 import { z } from 'zod';
-import { totalSchema } from './money.ts';
+import { totalSchema } from '../payments/money.ts';
+import { eventIdSchema, seatIdSchema } from '../seats/seat-id.ts';
 import { paymentReferenceSchema } from './reservation-events.ts';
-import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
 /** Each type has the version that has added it, so that an older release refuses only the types that it does not know. */
 export const SHOP_CHANGE_VERSION = 4;

@@ -12,7 +12,7 @@
  * Only the latest ended reservations are remembered. Once `hasForgotten` is true, a late duplicate can sell a seat again,
  * so the caller must ask the database about new reservations, and `end` those that have ended.
  */
-import type { RefundRequested, ReservationCreated } from './reservation-events.ts';
+import type { RefundRequested, ReservationCreated } from '../records/reservation-events.ts';
 import { SeatTexts } from './seat-texts.ts';
 
 type Reservation = Pick<ReservationCreated, 'reservationId' | 'seatId'>;

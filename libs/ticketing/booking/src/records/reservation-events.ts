@@ -3,10 +3,10 @@
  * acquisition of the seat, so that a late event of an earlier holder can be distinguished from the current one.
  */
 import { z } from 'zod';
-import { MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH, ORDER_VERSION } from './limits.ts';
-import { amountSchema, moneySchema } from './money.ts';
-import { recordedDetailFields } from './order-details.ts';
-import { eventIdSchema, seatIdSchema } from './seat-id.ts';
+import { MAX_SEATS_PER_ORDER, MAX_USER_ID_LENGTH, ORDER_VERSION } from '../limits.ts';
+import { recordedDetailFields } from '../order-details.ts';
+import { amountSchema, moneySchema } from '../payments/money.ts';
+import { eventIdSchema, seatIdSchema } from '../seats/seat-id.ts';
 
 const epochSchema = z.int().positive();
 /** Milliseconds since the epoch. */

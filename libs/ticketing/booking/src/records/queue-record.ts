@@ -3,7 +3,7 @@
  * so records may be repeated, late, or in conflict with those of other processes.
  */
 import { z } from 'zod';
-import { eventIdSchema } from './seat-id.ts';
+import { eventIdSchema } from '../seats/seat-id.ts';
 
 /** Stands for the id of an event in the setting of the whole shop. */
 export const WHOLE_SHOP = '*';

@@ -1,8 +1,8 @@
 /** Records of `payment-events`, by order id. All of them leave through the outbox (P3), and none has personal data. */
 import { z } from 'zod';
-import { amountSchema, totalSchema } from './money.ts';
+import { amountSchema, totalSchema } from '../payments/money.ts';
+import { eventIdSchema, seatIdSchema } from '../seats/seat-id.ts';
 import { paymentReferenceSchema } from './reservation-events.ts';
-import { eventIdSchema, seatIdSchema } from './seat-id.ts';
 
 const paymentFields = {
   // A new optional field does not change the version.

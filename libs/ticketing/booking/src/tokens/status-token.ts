@@ -7,12 +7,12 @@
  * the last part.
  */
 import { z } from 'zod';
-import { MAX_SEATS_PER_ORDER, ORDER_VERSION, orderVersionOf } from './limits.ts';
-import { amountSchema, currencySchema } from './money.ts';
+import { MAX_SEATS_PER_ORDER, ORDER_VERSION, orderVersionOf } from '../limits.ts';
+import type { PlacedOrder } from '../orders/order-request.ts';
+import { amountSchema, currencySchema } from '../payments/money.ts';
+import { userIdSchema } from '../records/reservation-events.ts';
+import { eventIdSchema, seatIdSchema, seatLabelOf } from '../seats/seat-id.ts';
 import { refuseNewerToken } from './newer-token.ts';
-import type { PlacedOrder } from './order-request.ts';
-import { userIdSchema } from './reservation-events.ts';
-import { eventIdSchema, seatIdSchema, seatLabelOf } from './seat-id.ts';
 import { type AcceptedSecrets, createSignature, isSignatureValid } from './signature.ts';
 
 /** Longer tokens are rejected. The largest order needs about 1,800 characters. */

@@ -1,14 +1,14 @@
 import { bytes, defineTopic, nullable, string } from '@seatlog/kafka-client/topics';
 import { z } from 'zod';
+import { ORDER_VERSION } from '../limits.ts';
 import { versionedJson } from './format-version.ts';
-import { ORDER_VERSION } from './limits.ts';
 import { STATISTICS_VERSION, statisticsRecordSchema } from './minute-totals.ts';
 import { paymentEntrySchema } from './payment-entry.ts';
 import { paymentEventSchema } from './payment-events.ts';
+import { queueRecordSchema } from './queue-record.ts';
 import { refundRequestedSchema, reservationEventSchema } from './reservation-events.ts';
 import { seatStateSchema } from './seat-state.ts';
 import { SHOP_CHANGE_VERSION, shopChangeSchema } from './shop-changes.ts';
-import { queueRecordSchema } from './queue-record.ts';
 
 /** The schema and the version of each topic's records, from which the AsyncAPI document is generated. */
 export const recordFormats = new Map<string, { schema: z.ZodType; field: string; latest: number }>();

@@ -1,7 +1,12 @@
+import { MAX_SEATS_PER_ORDER, orderVersionOf } from '../limits.ts';
+import type { OrderDetails } from '../order-details.ts';
+import type {
+  OrderSeat,
+  ReservationCancelled,
+  ReservationCreated,
+  SeatReturned,
+} from '../records/reservation-events.ts';
 import { reservationIdOf } from './identifiers.ts';
-import { MAX_SEATS_PER_ORDER, orderVersionOf } from './limits.ts';
-import type { OrderDetails } from './order-details.ts';
-import type { OrderSeat, ReservationCancelled, ReservationCreated, SeatReturned } from './reservation-events.ts';
 
 /** An order that the API has accepted. The status token contains all of it. */
 export interface PlacedOrder {

@@ -2,7 +2,12 @@
  * Decides how to process an event, given what is stored. This function contains all rules of the worker. Processing
  * the same event again results in `duplicate` or `ignore`, never in a second effect.
  */
-import type { ReservationCancelled, ReservationCreated, ReservationEvent, SeatReturned } from './reservation-events.ts';
+import type {
+  ReservationCancelled,
+  ReservationCreated,
+  ReservationEvent,
+  SeatReturned,
+} from '../records/reservation-events.ts';
 import {
   hasFailed,
   isLive,

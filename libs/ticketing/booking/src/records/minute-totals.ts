@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { currencySchema } from './money.ts';
+import { currencySchema } from '../payments/money.ts';
+import { eventIdSchema } from '../seats/seat-id.ts';
 import type { ReservationEvent } from './reservation-events.ts';
-import { eventIdSchema } from './seat-id.ts';
 
 const MINUTE_MS = 60_000;
 

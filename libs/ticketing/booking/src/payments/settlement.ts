@@ -8,10 +8,10 @@
  *                                                                                     └───another way──> REPAID
  * ```
  */
-import { paymentMessageIdOf } from './identifiers.ts';
-import type { PaymentEvent } from './payment-events.ts';
-import type { OrderSeat } from './reservation-events.ts';
-import type { OrderStatus, ShopCancellationReason } from './reservation-state.ts';
+import { paymentMessageIdOf } from '../orders/identifiers.ts';
+import type { OrderStatus, ShopCancellationReason } from '../orders/reservation-state.ts';
+import type { PaymentEvent } from '../records/payment-events.ts';
+import type { OrderSeat } from '../records/reservation-events.ts';
 
 export interface PaymentRefund {
   readonly refundId: string;

@@ -1,4 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { ReservationEvent } from '../records/reservation-events.ts';
+import { NOW, InMemoryReservationStore } from '../testing/reservation-store.ts';
 import { orderIdOf } from './identifiers.ts';
 import {
   reservationCancelledEvents,
@@ -6,9 +8,7 @@ import {
   type PlacedOrder,
   seatReturnedEvents,
 } from './order-request.ts';
-import type { ReservationEvent } from './reservation-events.ts';
 import { ReservationLedger } from './reservation-ledger.ts';
-import { NOW, InMemoryReservationStore } from './testing/reservation-store.ts';
 
 const SEATS = ['gala:A-1-1', 'gala:A-1-2', 'gala:A-1-3'];
 const [FIRST, SECOND, THIRD] = SEATS as [string, string, string];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { refundEvents, reservationEvents } from '../records/topics.ts';
 import { orderIdOf, reservationIdOf } from './identifiers.ts';
 import { normalizeSeatIds, reservationCancelledEvents, reservationCreatedEvents } from './order-request.ts';
-import { refundEvents, reservationEvents } from './topics.ts';
 
 const order = {
   orderId: orderIdOf({ sessionId: 'ann', eventId: 'gala', idempotencyKey: 'k' }),

@@ -1,9 +1,9 @@
 /** The messages that the ledger's decisions owe to `payment-events`. */
-import { paymentMessageIdOf } from './identifiers.ts';
-import { authorizedAmount } from './issued-orders.ts';
-import type { OrderConfirmed, PaymentEvent, SeatsEnded } from './payment-events.ts';
-import type { OrderSeat } from './reservation-events.ts';
-import type { StoredReservation } from './reservation-state.ts';
+import { paymentMessageIdOf } from '../orders/identifiers.ts';
+import { authorizedAmount } from '../orders/issued-orders.ts';
+import type { StoredReservation } from '../orders/reservation-state.ts';
+import type { OrderConfirmed, PaymentEvent, SeatsEnded } from '../records/payment-events.ts';
+import type { OrderSeat } from '../records/reservation-events.ts';
 
 export interface PaidSeats {
   readonly orderId: string;
