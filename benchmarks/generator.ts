@@ -9,8 +9,8 @@
 import { join } from 'node:path';
 import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
 import { defaultSettings } from '@seatlog/load-tests/engine/plan/settings';
-import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/generator-main';
-import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/sale-load';
+import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/buyers/generator-main';
+import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/trials/sale-load';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { programFile } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';

@@ -7,8 +7,8 @@ import type { DrillReport } from './levels/drill/drill.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { Settings } from './engine/plan/settings.ts';
 import type { Attempt } from './engine/run-folder/attempt.ts';
-import { parseMix } from './levels/sale/profiles.ts';
-import type { SaleDetails } from './levels/sale/sale-details.ts';
+import { parseMix } from './levels/sale/buyers/profiles.ts';
+import type { SaleDetails } from './levels/sale/verdict/sale-details.ts';
 
 const FORMER_RULES = {
   'refund-duplicated': 'refund-doubled',

@@ -30,7 +30,7 @@ export { keptFiles, pageWithFigures } from './report/kept-run.ts';
 export { renderComparison, reportFormats, writeReports } from './report/render-report.ts';
 export { describeMachine, headline } from './report/sentences.ts';
 export { terminalReport } from './report/text-reports.ts';
-export { saleFaultNames } from './levels/sale/sale-faults.ts';
+export { saleFaultNames } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { Attempt } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
@@ -61,8 +61,8 @@ export {
   type Threshold,
 } from './engine/plan/load-plan.ts';
 export { judgeThresholds, limitOf, loadReaders, mainAttempt } from './engine/statistics/load-figures.ts';
-export { isMeantToSellOut } from './levels/sale/profiles.ts';
+export { isMeantToSellOut } from './levels/sale/buyers/profiles.ts';
 export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts';
-export type { ShopAccess } from './levels/sale/target-trial.ts';
+export type { ShopAccess } from './levels/sale/trials/target-trial.ts';
 export { answerOutput } from './report/list-answer.ts';
 export { junitReport } from './report/junit-report.ts';

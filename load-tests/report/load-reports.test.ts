@@ -6,7 +6,7 @@ import type { FoundPace } from '../engine/run-folder/rehearsal.ts';
 import { exitCodeOf } from '../engine/runner/exit-code.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { outcome, syntheticList, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
-import { withEffect } from '../levels/sale/sale-verdict.ts';
+import { withEffect } from '../levels/sale/verdict/sale-verdict.ts';
 import { compareLoads } from './compare-loads.ts';
 import { htmlReport } from './html-report.ts';
 import { headline } from './sentences.ts';

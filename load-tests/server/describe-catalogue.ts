@@ -11,7 +11,7 @@ import {
 } from '../engine/plan/settings.ts';
 import { levelOf } from '../lab.ts';
 import { namedFaultTraits } from '../levels/faults/index.ts';
-import { processFaults } from '../levels/sale/sale-faults.ts';
+import { processFaults } from '../levels/sale/faults/sale-faults.ts';
 import { faultLabel } from '../report/labels.ts';
 
 /** Describes the settings from the definitions that validate them, so that forms need no list of their own. */

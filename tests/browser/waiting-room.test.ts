@@ -4,7 +4,7 @@ import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { BookingApi, createSession } from '@seatlog/shop-client';
-import { Generator } from '@seatlog/load-tests/levels/sale/generator';
+import { Generator } from '@seatlog/load-tests/levels/sale/buyers/generator';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { SaleStack } from '../sale/faults/sale-stack.ts';
 import { expectAccessible } from './axe.ts';

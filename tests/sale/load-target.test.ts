@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { steadyNow } from '@seatlog/load-tests/engine/generator/steady-clock';
-import { BrokerObserver } from '@seatlog/load-tests/levels/sale/broker-observer';
+import { BrokerObserver } from '@seatlog/load-tests/levels/sale/observers/broker-observer';
 import { silentBrokers } from '@seatlog/load-tests/levels/sale/causes/members';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { query, repositoryRoot } from '@seatlog/local-stack';

@@ -12,7 +12,7 @@ import { emptyMeasurement, type Measurement } from '../../engine/run-folder/atte
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { sum } from '../../engine/statistics/sum.ts';
-import { buySeat } from '../sale/opening-order.ts';
+import { buySeat } from '../sale/shop/opening-order.ts';
 import { createVenue } from '../sale/venue.ts';
 
 const ORDERS = 20;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defaultSettings, type Settings } from '../../engine/plan/settings.ts';
-import { saleFaults } from './sale-faults.ts';
+import { saleFaults } from './faults/sale-faults.ts';
 import { ticketingLevel } from './ticketing-level.ts';
 
 const level = ticketingLevel();

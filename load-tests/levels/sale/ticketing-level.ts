@@ -6,8 +6,8 @@ import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
-import { parseMix, profiles } from './profiles.ts';
-import { needs, saleFaults, victimOf } from './sale-faults.ts';
+import { parseMix, profiles } from './buyers/profiles.ts';
+import { needs, saleFaults, victimOf } from './faults/sale-faults.ts';
 import {
   failsBroker,
   MAX_BUYERS,
@@ -16,9 +16,9 @@ import {
   shortTimeoutsOf,
   takesTurns,
   WARM_UP_SHARE,
-} from './sale-stack.ts';
-import type { SaleShops } from './sale-shops.ts';
-import type { ShopAccess } from './target-trial.ts';
+} from './shop/sale-stack.ts';
+import type { SaleShops } from './shop/sale-shops.ts';
+import type { ShopAccess } from './trials/target-trial.ts';
 
 /** Starting the system, auditing the sale, and stopping. */
 const OVERHEAD_SECONDS = 8;
@@ -78,16 +78,16 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
       return {
         async prepare(settings, seed) {
           if (context.plan.load?.target !== undefined) {
-            const { TargetTrial } = await import('./target-trial.ts');
+            const { TargetTrial } = await import('./trials/target-trial.ts');
             return new TargetTrial(context, settings, { seed, repeat: ++sales }, access);
           }
           if (build && !built.has(context.plan)) await buildApps(context.signal, context.onProgress);
           built.add(context.plan);
           // Other commands of the lab do not need the clients of HTTP and Redis.
-          const { SaleTrial } = await import('./sale-trial.ts');
-          shops ??= new (await import('./sale-shops.ts')).SaleShops(context);
+          const { SaleTrial } = await import('./trials/sale-trial.ts');
+          shops ??= new (await import('./shop/sale-shops.ts')).SaleShops(context);
           // The generator loads its code while the shop starts.
-          const generator = (await import('./sale-load.ts')).startGenerator();
+          const generator = (await import('./trials/sale-load.ts')).startGenerator();
           try {
             return new SaleTrial(context, settings, seed, await shops.open(settings), generator);
           } catch (error) {

@@ -27,7 +27,7 @@ import {
   ticketingLevel,
   writeReports,
 } from '@seatlog/load-tests';
-import { mergeShards } from '@seatlog/load-tests/levels/sale/merge-shards';
+import { mergeShards } from '@seatlog/load-tests/levels/sale/trials/merge-shards';
 import { externalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { secondText } from '../lab/live-view.ts';

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type BookingDatabase, OrderRepository, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
-import { stallDatabase } from '@seatlog/load-tests/levels/sale/stall-database';
+import { stallDatabase } from '@seatlog/load-tests/levels/sale/faults/stall-database';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import { performanceName } from '@seatlog/seating-plans';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { median } from '@seatlog/load-tests/engine/statistics/median';
 import { sum } from '@seatlog/load-tests/engine/statistics/sum';
-import { STALL_MS } from '@seatlog/load-tests/levels/sale/stall-database';
+import { STALL_MS } from '@seatlog/load-tests/levels/sale/faults/stall-database';
 import { errorMessage } from '@seatlog/runtime';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { conclusionOf, type ExperimentPlan, type StepPlan } from './experiments.ts';

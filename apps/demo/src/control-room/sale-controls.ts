@@ -6,7 +6,7 @@
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin } from '@seatlog/kafka-client';
 import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
-import { AcksHistory, setSwitches } from '@seatlog/load-tests/levels/sale/api-switches';
+import { AcksHistory, setSwitches } from '@seatlog/load-tests/levels/sale/shop/api-switches';
 import { ControlError } from '@seatlog/load-tests/server/control-server';
 import { LocalStackError } from '@seatlog/local-stack';
 import { configureSimulator, readSimulator } from '@seatlog/payments';

@@ -9,7 +9,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   broker: 'apps/broker/src/main.ts',
   'lab-producers': 'load-tests/levels/broker/generator-main.ts',
   'lab-consumers': 'load-tests/levels/broker/consumers-main.ts',
-  'lab-buyers': 'load-tests/levels/sale/generator-main.ts',
+  'lab-buyers': 'load-tests/levels/sale/buyers/generator-main.ts',
   'faulty-writer': 'load-tests/levels/derived/faulty-writer.ts',
   'skip-checksums': 'load-tests/levels/storage/skip-checksums.ts',
 };

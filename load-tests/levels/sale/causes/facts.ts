@@ -1,6 +1,6 @@
 /** The named facts of a sale. The rules and the sentences read nothing else, so each is computed once. Pure. */
-import { backlogGrowth, waitsOf } from '../confirmations.ts';
-import { GENERATOR_LIMIT, NOT_SENT } from '../failures.ts';
+import { backlogGrowth, waitsOf } from '../outcomes/confirmations.ts';
+import { GENERATOR_LIMIT, NOT_SENT } from '../outcomes/failures.ts';
 import { type MeasuredSale, offeredRate } from './measured-sale.ts';
 import { distantBrokers, silentBrokers, slowApis, slowPartitions, slowWorkers } from './members.ts';
 import type { StageId, Times } from './order-stages.ts';

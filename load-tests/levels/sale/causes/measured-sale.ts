@@ -1,7 +1,7 @@
 /** What a verdict knows about a sale. All of it is measured, so a simulated delay looks like a real one. */
 import type { AcceptQueue } from '../../../engine/machine/network-limits.ts';
 import type { Failure } from '../../../engine/run-folder/attempt.ts';
-import type { Decisions, OrderTimes, Period } from '../confirmations.ts';
+import type { Decisions, OrderTimes, Period } from '../outcomes/confirmations.ts';
 
 export interface BrokerSigns {
   readonly id: number;

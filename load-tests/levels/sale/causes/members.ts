@@ -1,6 +1,6 @@
 /** Compares the members of a group, because the mean of a group hides one that is sick. Pure. */
 import { sum } from '../../../engine/statistics/sum.ts';
-import type { OrderTimes } from '../confirmations.ts';
+import type { OrderTimes } from '../outcomes/confirmations.ts';
 import type { BrokerSigns, MeasuredSale } from './measured-sale.ts';
 import type { Way } from './order-stages.ts';
 import { MEMBER, NOTABLE_MS } from './thresholds.ts';

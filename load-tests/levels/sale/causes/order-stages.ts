@@ -1,7 +1,7 @@
 /** Divides the time of each order into its stages. Pure. */
 import type { OrderStage } from '@seatlog/contracts';
 import { sum } from '../../../engine/statistics/sum.ts';
-import type { OrderTimes } from '../confirmations.ts';
+import type { OrderTimes } from '../outcomes/confirmations.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 import { type Band, BANDS } from './thresholds.ts';
 import type { Batch } from './worker-batches.ts';

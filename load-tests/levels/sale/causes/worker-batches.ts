@@ -2,7 +2,7 @@
  * Reconstructs what each worker did, from the times of the decisions alone. A worker handles one batch at a time, and
  * decides all its seats at once. So a seat waits in its partition until the previous batch ends. Pure.
  */
-import type { OrderTimes } from '../confirmations.ts';
+import type { OrderTimes } from '../outcomes/confirmations.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 
 export interface Seat {

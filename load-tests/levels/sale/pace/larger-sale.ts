@@ -2,7 +2,7 @@
 import type { Plan } from '../../../engine/plan/plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FoundPace } from '../../../engine/run-folder/rehearsal.ts';
-import { MAX_BUYERS, MAX_SEATS } from '../sale-stack.ts';
+import { MAX_BUYERS, MAX_SEATS } from '../shop/sale-stack.ts';
 import { stepSeconds } from './pace-step.ts';
 
 /** A whole search admits about as many fans as this many steps at the pace that has held so far. */

@@ -1,0 +1,261 @@
+/** The fans of a rehearsal, and what they experience. */
+import { SeededRandom } from '@seatlog/runtime/testing';
+import {
+  type ApiResponse,
+  Fan,
+  type FanState,
+  type FanStep,
+  type FanWait,
+  type NoResponse,
+  type Site,
+  type VisitEnd,
+  wishOf,
+} from '@seatlog/shop-client';
+import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
+import {
+  FAN_STEPS,
+  type FanActivity,
+  MOST_ORDERS_SHARE,
+  type Rehearsal,
+} from '../../../engine/run-folder/rehearsal.ts';
+import { partsOf } from '../../../engine/statistics/parts.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { explain, reasonOf } from '../outcomes/failures.ts';
+import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
+import type { Tally } from './tally.ts';
+import { chooseDate, TourDate } from './tour-date.ts';
+
+/** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
+const STEADY = { from: 0.1, to: 0.9 };
+const LAST_SEATS_SHARE = 0.05;
+/** A step seems instant within this share of the time that it may take. */
+const INSTANT_SHARE = 0.05;
+const NO_ACTIVITY: FanActivity = { entries: 0, steps: 0, delayedSteps: 0, slowSteps: 0 };
+
+export interface FansOptions extends Omit<ShoppersOptions, 'eventId'> {
+  /** The most popular one first. */
+  readonly eventIds: readonly string[];
+  readonly frontPageShare: number;
+  readonly site: Site;
+  readonly tally: Tally;
+  readonly patienceMs: number;
+  /** Milliseconds since the epoch. Undefined if the sale is open. */
+  readonly saleStartsAt: number | undefined;
+  /** The seats that are on sale. */
+  readonly seatIds: readonly string[];
+  /** Gets the time since the opening at which every seat had been sold or left in an abandoned basket. */
+  readonly onAllTaken: (ms: number) => void;
+  /** Gets the time for which the queue may have to wait for the seats of an abandoned basket. */
+  readonly onSeatsBlocked: (ms: number) => void;
+}
+
+interface FansResult {
+  readonly rehearsal: Rehearsal;
+  readonly figures: Record<string, number>;
+  readonly parts: Record<string, number[]>;
+  /** The time of each step, added up over all fans. */
+  readonly stepsMs: Partial<Record<FanStep, number>>;
+}
+
+export class Fans {
+  readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
+  readonly figures = { ...NO_VISITS, errorFans: 0, earlyFans: 0, frontPageFans: 0 };
+  readonly #options: FansOptions;
+  readonly #wishes: SeededRandom;
+  readonly #random: SeededRandom;
+  /** Chooses the date and the first page. It is separate, so that a seed gives the same wishes with any number of dates. */
+  readonly #ways: SeededRandom;
+  readonly #dates: readonly TourDate[];
+  readonly #opensAt: number;
+  readonly #times = new Map<string, number[]>();
+  readonly #errors = new Map<FanStep, { step: FanStep; fans: number; explanation: string }>();
+  readonly #gaveUp = new Map<string, number>();
+  /** When each order had its tickets, since the opening of the sale. */
+  readonly #ticketsMs: number[] = [];
+  /** A seat counts as taken even after its abandoned basket has expired, because its second sale only shows the hold time. */
+  readonly #untaken: Set<string>;
+  #allTakenMs: number | undefined;
+  #activity = { ...NO_ACTIVITY };
+  /** Ends the pause of each fan who waits. */
+  readonly #sleepers = new Set<(goesOn: boolean) => void>();
+  #isDismissed = false;
+
+  constructor(options: FansOptions) {
+    const { api, eventIds, seed, saleStartsAt = 0 } = options;
+    this.#options = options;
+    this.#untaken = new Set(options.seatIds);
+    this.#wishes = new SeededRandom(seed);
+    this.#random = new SeededRandom(seed + 1);
+    this.#ways = new SeededRandom(seed + 2);
+    this.#dates = eventIds.map((eventId) => new TourDate(api, eventId, this.#random));
+    this.#opensAt = performance.now() + Math.max(0, saleStartsAt - Date.now());
+  }
+
+  /** `lateMs` is the time since the fan was due, which counts as waiting for the first screen. */
+  async visit(userId: string, lateMs: number): Promise<void> {
+    const { habits, journal, tally, onSeatsBlocked } = this.#options;
+    const failedSteps: FanStep[] = [];
+    let state: FanState = 'waiting';
+    let wasUnanswered = false;
+    let wasDismissed = false;
+    const { date, startsAtFrontPage } = this.#arrive();
+    const wish = wishOf(habits, this.#wishes);
+    const fan = new Fan({
+      ...this.#options,
+      userId,
+      // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
+      wish: { ...wish, thinkMs: (wish.thinkMs + habits.thinkMs) / 2 },
+      random: this.#random,
+      eventId: date.eventId,
+      seatMap: date.seatMap,
+      startsAtFrontPage,
+      pause: async (ms) => {
+        if (state !== 'waiting') return this.#pause(ms);
+        const goesOn = await this.#pauseInQueue(ms);
+        wasDismissed = this.#isDismissed;
+        return goesOn;
+      },
+      journal: { write: (entry) => void journal.push(entry) },
+      onTime: (name, ms) => this.#record(date, name, name === 'firstScreen' ? ms + lateMs : ms),
+      onAbandoned: ({ seats, heldUntil, now }) => {
+        this.#take(seats.map(({ seatId }) => seatId));
+        onSeatsBlocked(heldUntil - now);
+      },
+      onResponse: (step, response) => {
+        wasUnanswered = response.status === null;
+        if (!tally.request(response, true) || failedSteps.includes(step)) return;
+        if (failedSteps.push(step) === 1) this.figures.errorFans += 1;
+        this.#countError(step, response);
+      },
+      onState: (next) => {
+        this.counts[state] -= 1;
+        this.counts[(state = next)] += 1;
+      },
+    });
+    const end = await fan.run();
+    if (wasDismissed && end.type === 'failed') return countVisit(fan, { type: 'left' }, this.figures);
+    countVisit(fan, end, this.figures);
+    if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
+    this.#countEnd(date, end);
+  }
+
+  /** Sends the waiting fans home. Those in the shop finish, so that no order or basket is left half done. */
+  dismiss(): void {
+    this.#isDismissed = true;
+    for (const wake of this.#sleepers) wake(false);
+  }
+
+  /** Returns what has happened since the previous call. */
+  takeActivity(): FanActivity {
+    const activity = this.#activity;
+    this.#activity = { ...NO_ACTIVITY };
+    return activity;
+  }
+
+  async result(isStopped: boolean): Promise<FansResult> {
+    const dates = await Promise.all(this.#dates.map((date) => date.result(isStopped)));
+    const total = (name: keyof Rehearsal['seats']): number | null =>
+      dates.some((date) => date.seats[name] === null) ? null : sum(dates.map((date) => date.seats[name] ?? 0));
+    const seats = { bought: total('bought') ?? 0, free: total('free'), held: total('held') };
+    const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
+    const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
+    if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
+    figures['admittedFans'] = this.#times.get('turn')?.length ?? 0;
+    const gapsMs = this.#ticketsMs.map((ms, index) => ms - (this.#ticketsMs[index - 1] ?? 0));
+    // The last part waits for abandoned baskets.
+    const paces = partsOf(gapsMs, (part) => (1000 * part.length) / sum(part)).slice(0, -1);
+    const parts: FansResult['parts'] = { pacePerSecond: paces };
+    for (const [name, times] of this.#times) {
+      Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
+      parts[`${name}P50Ms`] = partsOf(times);
+    }
+    const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
+    const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
+    const stepsMs = Object.fromEntries(Object.keys(FAN_STEPS).map((step) => [step, sum(this.#times.get(step) ?? [])]));
+    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, parts, stepsMs };
+  }
+
+  #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {
+    const date = chooseDate(this.#dates, this.#ways.fraction());
+    const startsAtFrontPage = this.#ways.fraction() < this.#options.frontPageShare;
+    date.fans += 1;
+    this.counts.waiting += 1;
+    if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
+    if (startsAtFrontPage) this.figures.frontPageFans += 1;
+    return { date, startsAtFrontPage };
+  }
+
+  /** Whole milliseconds, because Node.js keeps a list of timers for each duration. */
+  readonly #pause = (ms: number): Promise<boolean> =>
+    new Promise((resolve) => setTimeout(() => resolve(!this.#options.isCalledOff()), Math.ceil(ms)));
+
+  async #pauseInQueue(ms: number): Promise<boolean> {
+    if (this.#isDismissed) return false;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    this.#sleepers.add(resolve);
+    void this.#pause(ms).then(resolve);
+    const goesOn = await promise;
+    this.#sleepers.delete(resolve);
+    return goesOn;
+  }
+
+  #record(date: TourDate, name: FanStep | FanWait, ms: number): void {
+    if (!this.#times.has(name)) this.#times.set(name, []);
+    this.#times.get(name)?.push(ms);
+    if (name === 'turn') {
+      this.#activity.entries += 1;
+      date.turnsMs.push(ms);
+    }
+    if (!(name in FAN_STEPS)) return;
+    const { maxMs } = FAN_STEPS[name as FanStep];
+    this.#activity.steps += 1;
+    if (ms > INSTANT_SHARE * maxMs) this.#activity.delayedSteps += 1;
+    if (ms > maxMs) this.#activity.slowSteps += 1;
+  }
+
+  #take(seatIds: readonly string[], ms = performance.now() - this.#opensAt): void {
+    for (const seatId of seatIds) this.#untaken.delete(seatId);
+    if (this.#untaken.size > 0 || this.#allTakenMs !== undefined) return;
+    this.#allTakenMs = ms;
+    this.#options.onAllTaken(ms);
+  }
+
+  #countError(step: FanStep, response: ApiResponse | NoResponse): void {
+    const errors = this.#errors.get(step) ?? { step, fans: 0, explanation: explainStep(step, response) };
+    errors.fans += 1;
+    this.#errors.set(step, errors);
+  }
+
+  #countEnd(date: TourDate, end: VisitEnd): void {
+    if (end.type === 'bought') {
+      date.lastTicketMs = performance.now() - this.#opensAt;
+      this.#ticketsMs.push(date.lastTicketMs);
+      this.#take(end.order.request.seatIds, date.lastTicketMs);
+      date.boughtSeats += end.order.request.seatIds.length;
+    } else if (end.type === 'failed') this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
+  }
+}
+
+export function timeFigures(name: string, times: LatencyHistogram): Record<string, number> {
+  const { count, p50, p99 } = times.figures();
+  return count === 0 ? {} : { [`${name}P50Ms`]: p50, [`${name}P99Ms`]: p99 };
+}
+
+/** The usual explanations are about the booking API, which does not serve the seat map. */
+function explainStep(step: FanStep, response: ApiResponse | NoResponse): string {
+  return explain(reasonOf(response) ?? '', response, step === 'seatMap' ? 'the seat projector' : undefined);
+}
+
+function saleTimes(ticketsMs: readonly number[], isSoldOut: boolean): Record<string, number> {
+  const lastTicketMs = ticketsMs.at(-1);
+  if (lastTicketMs === undefined) return {};
+  const indexAt = (share: number): number => Math.floor(share * ticketsMs.length);
+  const msAt = (share: number): number => ticketsMs[indexAt(share)] ?? 0;
+  const steadyMs = msAt(STEADY.to) - msAt(STEADY.from);
+  return {
+    lastTicketMs,
+    mostSoldMs: msAt(MOST_ORDERS_SHARE),
+    ...(steadyMs > 0 && { pacePerSecond: (1000 * (indexAt(STEADY.to) - indexAt(STEADY.from))) / steadyMs }),
+    ...(isSoldOut && { soldOutMs: lastTicketMs, lastSeatsMs: lastTicketMs - msAt(1 - LAST_SEATS_SHARE) }),
+  };
+}

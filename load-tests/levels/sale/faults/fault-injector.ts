@@ -1,0 +1,156 @@
+/** Injects the faults of a sale. Also restarts processes that users kill, so that they can see whether data is lost. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { reservationEvents } from '@seatlog/booking';
+import { FaultTarget, NamedFaults } from '../../faults/index.ts';
+import { supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
+import type { Stack } from '@seatlog/ticketing-stack';
+import { configureSimulator } from '@seatlog/payments';
+import { Redis } from 'ioredis';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { FaultRecord } from '../../../engine/run-folder/attempt.ts';
+import { instanceNames, type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
+import { STALL_MS, stallDatabase } from './stall-database.ts';
+
+/** How long the faults `stop-postgres` and `provider-outage` last. */
+const STOPPED_MS = 2000;
+/** Lets a restarted process get back to work before it is killed again. */
+const MIN_UPTIME_MS = 1000;
+
+export class FaultInjector implements Disposable {
+  onMessage: (message: string) => void = () => undefined;
+  readonly problems: string[] = [];
+  readonly #stack: Stack;
+  readonly #settings: Settings;
+  readonly #faults: readonly SaleFault[];
+  #processes: readonly SupervisedProcess[] = [];
+  readonly #target: FaultTarget | null;
+  readonly #stopping = new AbortController();
+
+  constructor(stack: Stack, settings: Settings) {
+    this.#stack = stack;
+    this.#settings = settings;
+    this.#faults = saleFaults(settings);
+    const print = (line: string): void => this.onMessage(line.trim());
+    this.#target =
+      stack.cluster &&
+      new FaultTarget(stack.cluster, {
+        topic: reservationEvents.name,
+        sessionTimeoutMs: settings['session-timeout'],
+        producers: instanceNames('booking-api', settings.apis),
+        print,
+        reportProblem: (problem) => this.problems.push(problem),
+      });
+  }
+
+  /** From now on, restarts the processes that are running if they end. */
+  supervise(): void {
+    // The faults of brokers decide when these restart.
+    const hasBrokerFaults = this.#faults.some(({ type }) => type === 'broker');
+    const running = [...this.#stack.processes].filter(
+      ([name, { isRunning }]) => isRunning && !(hasBrokerFaults && name.startsWith('broker-')),
+    );
+    this.#processes = supervise({ processes: new Map(running) }, this.#stopping.signal, (line) =>
+      this.onMessage(line.trim()),
+    );
+  }
+
+  /**
+   * Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. With a
+   * `cue`, the first fault waits for that instead of its time, and the others keep their distances. A fault that is
+   * due after the arrivals is left out if the sale has `ended` by then.
+   */
+  async run(
+    seed: number,
+    beforeFault: () => Promise<void>,
+    ended: Promise<unknown>,
+    cue?: Promise<unknown>,
+  ): Promise<FaultRecord | null> {
+    const [first] = this.#faults;
+    if (first === undefined) return null;
+    const startedAt = performance.now();
+    await cue;
+    const shiftMs = cue === undefined ? 0 : performance.now() - startedAt - first.atMs;
+    const elapsedMs = (): number => performance.now() - startedAt - shiftMs;
+    const durationMs = this.#settings.seconds * 1000;
+    const brokers = this.#target && new NamedFaults(this.#target, seed);
+    const killed: string[] = [];
+    const missed: SaleFault[] = [];
+    const injectInOrder = async (faults: readonly SaleFault[]): Promise<void> => {
+      for (const [index, fault] of faults.entries()) {
+        const isRepetition = index > 0 && fault.type !== 'broker';
+        const due = this.#sleep(Math.max(fault.atMs - elapsedMs(), isRepetition ? MIN_UPTIME_MS : 0));
+        const isAfterArrivals = fault.atMs >= durationMs;
+        const hasEnded = await Promise.race([due.then(() => false), ended.then(() => true)]);
+        if (hasEnded && (isRepetition || isAfterArrivals)) {
+          if (isAfterArrivals) missed.push(fault);
+          return this.onMessage('the load has ended before the remaining faults');
+        }
+        await due;
+        if (fault.type === 'broker') {
+          await brokers?.inject(fault.fault);
+          if (fault.fault.type === 'slow-followers' && fault === faults.at(-1)) await ended;
+        } else if (fault.type === 'stall') {
+          this.onMessage(`PostgreSQL stores no reservation for ${STALL_MS / 1000} s`);
+          await stallDatabase(this.#stack.endpoints.databaseUrl);
+          killed.push(fault.process);
+        } else {
+          await beforeFault();
+          if (fault.type === 'flush') await this.#flushRedis();
+          else if (fault.type === 'outage') await this.#interruptProvider();
+          else await this.#restart(fault.process, fault.type);
+          killed.push(fault.process);
+        }
+      }
+    };
+    const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
+    await Promise.all([...byProcess.values()].map(injectInOrder));
+    const effects = (await brokers?.repair()) ?? { killed: [], leaderlessMs: null, wasController: false };
+    const times = { atMs: first.atMs + shiftMs, wholeMs: Math.max(0, elapsedMs() - first.atMs) };
+    const noEffect = missed[0] && { noEffect: `it was due at ${missed[0].atMs / 1000} s, after the end of the sale` };
+    return { name: this.#settings.fault, ...times, ...effects, ...noEffect, killed: [...killed, ...effects.killed] };
+  }
+
+  /** null unless a fault affects the brokers. */
+  async smallestIsr(): Promise<number | null> {
+    return this.#target && this.#faults.map(victimOf).includes('broker') ? this.#target.smallestIsr() : null;
+  }
+
+  /** Stops those of these processes that are running, and does not restart them. */
+  async keepDown(names: readonly string[]): Promise<void> {
+    const running = this.#processes.filter(({ status }) => status.state === 'running' && names.includes(status.name));
+    await Promise.all(running.map((process) => process.stop()));
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopping.abort();
+    this.#target?.[Symbol.dispose]();
+  }
+
+  async #restart(name: string, how: 'kill' | 'stop'): Promise<void> {
+    const process = this.#processes.find(({ status }) => status.name === name);
+    if (process === undefined) throw new Error(`${name} is not a supervised process`);
+    this.onMessage(`${how} ${name}`);
+    await process[how]();
+    if (how === 'stop') await this.#sleep(STOPPED_MS);
+    process.start();
+    await until(`${name} runs again`, () => process.status.state === 'running', { signal: this.#stopping.signal });
+  }
+
+  async #flushRedis(): Promise<void> {
+    this.onMessage('FLUSHALL in Redis');
+    const redis = new Redis(this.#stack.endpoints.redisUrl).on('error', () => undefined);
+    await redis.flushall().finally(() => redis.disconnect());
+  }
+
+  async #interruptProvider(): Promise<void> {
+    this.onMessage('the payment provider responds with 503');
+    const url = this.#stack.endpoints.paymentSimulatorUrl ?? '';
+    await configureSimulator(url, { outage: true });
+    await this.#sleep(STOPPED_MS);
+    await configureSimulator(url, { outage: false });
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return sleep(Math.max(0, ms), undefined, { signal: this.#stopping.signal });
+  }
+}

@@ -1,0 +1,113 @@
+/** The faults of a sale: those of the brokers, and those of the other processes. Pure. */
+import { type NamedFault, namedFaultTraits } from '../../faults/index.ts';
+import { CommandError } from '@seatlog/local-stack';
+import { brokerFaults } from '../../broker/broker-faults.ts';
+import { type FaultStep, parseDuration, parseFault } from '../../../engine/plan/fault-steps.ts';
+import { unknownName } from '../../../engine/plan/matrix.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import { parseMix, profiles } from '../buyers/profiles.ts';
+
+type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
+type Action =
+  | { readonly type: 'broker'; readonly fault: NamedFault }
+  | { readonly type: ProcessAction; readonly process: string };
+
+/** `atMs` is the earliest start, since the start of the measurement. */
+export type SaleFault = Action & { readonly atMs: number };
+
+/** A sale writes too little to put a follower megabytes behind, so it holds followers for a time. */
+const DEFAULT_HOLD = '1s';
+/** No test lasts longer. */
+const MAX_FAULT_MS = 24 * 3_600_000;
+
+/** The faults of other processes than the brokers: what happens to which one, and a sentence for people. */
+export const processFaults: Readonly<Record<string, readonly [ProcessAction, process: string, sentence: string]>> = {
+  'kill-worker': ['kill', 'reservation-worker', 'The worker that writes orders to the database crashes, and restarts.'],
+  'kill-api': ['kill', 'booking-api', 'The booking API crashes with requests in flight, and restarts.'],
+  'kill-relay': ['kill', 'outbox-relay', 'The relay that publishes captures and refunds crashes, and restarts.'],
+  'kill-redis': ['kill', 'redis', 'Redis, which has the seat locks, crashes and restarts.'],
+  'kill-provider': ['kill', 'payment-simulator', 'The payment provider crashes, and restarts.'],
+  'provider-outage': ['outage', 'payment-simulator', 'The payment provider refuses all requests for a while.'],
+  'flush-redis': ['flush', 'redis', 'Redis loses all seat locks.'],
+  'stall-postgres': ['stall', 'postgres', 'A lock in the database blocks all writes of reservations for a while.'],
+  'stop-postgres': ['stop', 'postgres', 'The database shuts down, and restarts.'],
+};
+
+export const saleFaultNames: readonly string[] = Object.keys(processFaults);
+
+/** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
+export function saleFaults(settings: Settings): readonly SaleFault[] {
+  const durationMs = settings.seconds * 1000;
+  let previousMs = 0;
+  // Buyers who queue and shop stay for longer than they take to arrive, so the end of their sale is not known yet.
+  const latestMs = profiles[settings.profile].queues ? MAX_FAULT_MS : durationMs;
+  const faults = parseFault(settings.fault, latestMs).flatMap((step) => {
+    const actions = actionsOf(step, settings);
+    const isOfBrokers = actions[0]?.type === 'broker';
+    // Without a time of its own, a fault of the brokers follows the previous one.
+    const firstMs = step.atMs ?? (isOfBrokers && previousMs > 0 ? previousMs : durationMs / (actions.length + 2));
+    if (isOfBrokers) previousMs = firstMs;
+    const intervalMs = (firstMs < durationMs ? durationMs - firstMs : durationMs) / (actions.length + 1);
+    return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
+  });
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+/**
+ * Fans buy long after they arrive, so a fault without a time waits for the middle of their sale. Returns how many of them
+ * have bought by then, or undefined if the faults follow the clock.
+ */
+export function buyersBeforeFault({ profile, fault, mix, rate, seconds }: Settings, seats: number): number | undefined {
+  if (profile !== 'fans' || fault === 'none' || parseFault(fault).some(({ atMs }) => atMs !== null)) return undefined;
+  const { leaving, pairs } = parseMix(mix);
+  return Math.min(Number(rate) * seconds * (1 - leaving), seats / (1 + pairs)) / 2;
+}
+
+function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {
+  if (name === 'kill') {
+    const names = processNames(settings);
+    if (argument !== null && names.includes(argument)) return [{ type: 'kill', process: argument }];
+    throw new CommandError(`Cannot kill ${argument ?? 'without a process'}. Available processes: ${names.join(', ')}.`);
+  }
+  const known = saleFaultNames.includes(name) ? processFaults[name] : undefined;
+  if (known !== undefined) {
+    const action = { type: known[0], process: known[1] };
+    if (/^[1-9]\d{0,2}$/.test(argument ?? '1')) return Array.from({ length: Number(argument ?? 1) }, () => action);
+    throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
+  }
+  if (!Object.hasOwn(namedFaultTraits, name))
+    throw unknownName('fault', name, [...saleFaultNames, ...Object.keys(namedFaultTraits)]);
+  const isHold = name === 'hold-followers' || name === 'hold-follower';
+  if (isHold && /b$/i.test(argument ?? ''))
+    throw new CommandError(`In a sale, the argument of ${name} is a time such as ${DEFAULT_HOLD}, not ${argument}.`);
+  const hold = isHold ? { holdMs: parseDuration(argument ?? DEFAULT_HOLD) } : {};
+  const fault = argument === null || isHold ? name : `${name}:${argument}`;
+  return brokerFaults({ ...settings, fault }).map((one) => ({ type: 'broker', fault: { ...one, ...hold } }));
+}
+
+/** The first process of a service has no number. */
+export const instanceNames = (service: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => (index === 0 ? service : `${service}-${index + 1}`));
+
+function processNames({ apis, brokers, workers, web, provider }: Settings): readonly string[] {
+  return [
+    ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
+    ...instanceNames('reservation-worker', workers),
+    ...instanceNames('booking-api', apis),
+    ...['outbox-relay', 'refund-notifier', 'postgres', 'redis'],
+    ...(provider === 'simulated' ? ['payment-simulator'] : []),
+    ...(web === 'on' ? ['seat-projector', 'console'] : []),
+  ];
+}
+
+/** Returns the name of the affected process, or `broker` for any broker. */
+export function victimOf(fault: SaleFault): string {
+  return fault.type === 'broker' || fault.process.startsWith('broker-') ? 'broker' : fault.process;
+}
+
+/** If one cell needs a feature of the cluster, all cells get it, so that they can be compared. */
+export function needs(cells: readonly Settings[], feature: 'proxies' | 'separate-controller'): boolean {
+  return cells
+    .flatMap(saleFaults)
+    .some((each) => each.type === 'broker' && namedFaultTraits[each.fault.type].needs.includes(feature));
+}

@@ -1,0 +1,172 @@
+/**
+ * Asks each broker for the sizes of its logs several times a second, so that a verdict can name the one that pauses or
+ * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
+ */
+import { reservationEvents } from '@seatlog/booking';
+import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { systemSleep } from '@seatlog/runtime';
+import { steadyNow } from '../../../engine/generator/steady-clock.ts';
+import { median } from '../../../engine/statistics/median.ts';
+import type { ShopSigns } from '../causes/measured-sale.ts';
+import { slowMeanOf } from '../causes/members.ts';
+import { MEMBER } from '../causes/thresholds.ts';
+
+/** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
+const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
+/** Enough for the longest test that the control room judges, and for the last hour of any other. */
+const MAX_ROUNDS = 10_000;
+const NAMES_INTERVAL_MS = 5000;
+const TIMEOUT_MS = 2000;
+const WORKER_GROUP = 'db-writer';
+/** Enough to compare the brokers. Asking for thousands of partitions would itself keep them busy. */
+const PROBED_PARTITIONS = Array.from({ length: 100 }, (_, partition) => ({ topic: reservationEvents.name, partition }));
+
+/** One request. A broker gets no other until this one has ended. */
+export interface Probe {
+  readonly sentAt: number;
+  endedAt?: number;
+  /** Bytes by partition of the orders. Missing if the request failed. */
+  sizes?: ReadonlyMap<number, number>;
+}
+
+export interface Round {
+  readonly at: number;
+  /** By broker. */
+  readonly probes: ReadonlyMap<number, Probe>;
+}
+
+export class BrokerObserver implements AsyncDisposable {
+  readonly #bootstrap: string;
+  readonly #frequentRounds: number;
+  readonly #clients: KafkaClient[] = [];
+  readonly #rounds: Round[] = [];
+  readonly #stopping = new AbortController();
+  #workerNames: Record<number, string> = {};
+
+  /** A crowd leaves no CPU time for the frequent first samples. */
+  constructor(bootstrap: string, isCrowd = false) {
+    this.#frequentRounds = isCrowd ? 0 : INTERVALS.firstRounds;
+    this.#bootstrap = bootstrap;
+  }
+
+  /** Brokers that cannot be reached, or that refuse these requests, are left out. */
+  start(): void {
+    this.#observe().catch(() => undefined);
+  }
+
+  signs(from: number, to: number): Pick<ShopSigns, 'brokers' | 'replicasBehind' | 'workerNames'> {
+    const rounds = this.#rounds.filter(({ at }) => at >= from && at <= to);
+    return { workerNames: this.#workerNames, ...compareBrokers(rounds, steadyNow()) };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stopping.abort();
+    await Promise.allSettled(this.#clients.map((client) => client.close({ timeoutMs: TIMEOUT_MS })));
+  }
+
+  async #observe(): Promise<void> {
+    const { signal } = this.#stopping;
+    const admin = this.#connect(this.#bootstrap).admin();
+    const { brokers } = await admin.describeCluster({ signal });
+    signal.throwIfAborted();
+    // A client asks any of its brokers for metadata, so a shared one would make all brokers look as slow as one.
+    const clients = brokers.map(
+      ({ id, host, port }) => [id, this.#connect(`${host.includes(':') ? `[${host}]` : host}:${port}`)] as const,
+    );
+    if (clients.length > 1) this.#probeBrokers(clients).catch(() => undefined);
+    for (;;) {
+      const [group] = await admin.describeGroups([WORKER_GROUP], { timeoutMs: TIMEOUT_MS }).catch(() => []);
+      for (const { groupInstanceId, clientId, assignment } of group?.members ?? [])
+        for (const { partition } of assignment ?? []) this.#workerNames[partition] = groupInstanceId ?? clientId;
+      await systemSleep(NAMES_INTERVAL_MS, signal);
+    }
+  }
+
+  async #probeBrokers(clients: readonly (readonly [number, KafkaClient])[]): Promise<void> {
+    for (let count = 0; ; count += 1) {
+      const at = steadyNow();
+      const previous = this.#rounds.at(-1)?.probes;
+      const probes = clients.map(([id, client]) => {
+        const last = previous?.get(id);
+        return [id, last !== undefined && last.endedAt === undefined ? last : probe(client, id, at)] as const;
+      });
+      if (this.#rounds.push({ at, probes: new Map(probes) }) > MAX_ROUNDS) this.#rounds.shift();
+      await systemSleep(count < this.#frequentRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
+    }
+  }
+
+  #connect(brokers: string): KafkaClient {
+    const client = createClient({
+      brokers,
+      clientId: 'seatlog-lab',
+      // Brokers are stopped on purpose.
+      onWarning: () => {},
+      ...securityFromEnvironment(),
+    });
+    this.#clients.push(client);
+    return client;
+  }
+}
+
+function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
+  const result: Probe = { sentAt };
+  void client
+    .admin()
+    .describeLogDirs([brokerId], { partitions: PROBED_PARTITIONS, timeoutMs: TIMEOUT_MS })
+    .then((directories) => {
+      const logs = directories.flatMap(({ replicas }) => replicas);
+      result.sizes = new Map(logs.map(({ partition, sizeBytes }) => [partition, sizeBytes]));
+    })
+    .catch(() => undefined)
+    .finally(() => (result.endedAt = steadyNow()));
+  return result;
+}
+
+/** Pure. Returns nothing unless some broker has responded. */
+export function compareBrokers(rounds: readonly Round[], now: number): Pick<ShopSigns, 'brokers' | 'replicasBehind'> {
+  if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return {};
+  const behind = replicasBehind(rounds);
+  const calm = calmRounds(rounds, now);
+  const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
+    id,
+    slowResponseMs: slowMeanOf(calm.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
+    busyMs: busyMsOf(
+      rounds.flatMap(({ probes }) => probes.get(id) ?? []),
+      now,
+    ),
+    timesBehindAlone: behind.filter((ids) => ids.length === 1 && ids[0] === id).length,
+  }));
+  return { brokers, replicasBehind: behind.length };
+}
+
+function busyMsOf(probes: readonly Probe[], now: number): number {
+  const times = probes.map(({ sentAt, endedAt = now }) => endedAt - sentAt);
+  return median(times) - Math.min(...times);
+}
+
+/** A pause of the whole machine delays all brokers, and would hide the one that pauses alone. */
+function calmRounds(rounds: readonly Round[], now: number): Round[] {
+  const fastestMs = ({ at, probes }: Round): number =>
+    Math.min(...probes.values().map(({ endedAt = now }) => endedAt - at));
+  const limitMs = rounds.map(fastestMs).sort((a, b) => a - b)[Math.floor(MEMBER.calmShare * rounds.length)] ?? Infinity;
+  return rounds.filter((round) => fastestMs(round) <= limitMs);
+}
+
+/** Returns the brokers that lacked records, for each round and partition in which any did. */
+function replicasBehind(rounds: readonly Round[]): number[][] {
+  const gaps = rounds.flatMap(({ at, probes }) => {
+    const logs = [...probes].flatMap(([id, { sentAt, sizes }]) =>
+      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ id, partition, size })) : [],
+    );
+    return [...Map.groupBy(logs, ({ partition }) => partition).values()].map((replicas) => {
+      const largest = Math.max(...replicas.map(({ size }) => size));
+      return replicas.map(({ id, partition, size }) => ({ id, replica: `${id} ${partition}`, bytes: largest - size }));
+    });
+  });
+  // Brokers delete old segments at different times, so equal logs can have different sizes.
+  const usual = new Map<string, number>();
+  for (const { replica, bytes } of gaps.flat()) usual.set(replica, Math.min(bytes, usual.get(replica) ?? Infinity));
+  return gaps
+    .map((replicas) => replicas.flatMap(({ id, replica, bytes }) => (bytes > (usual.get(replica) ?? 0) ? id : [])))
+    .filter((ids) => ids.length > 0);
+}

@@ -1,0 +1,178 @@
+/** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
+import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
+import type { ConfirmationPoint, Latency } from '../../../engine/run-folder/attempt.ts';
+import { partsOf } from '../../../engine/statistics/parts.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+
+/** An order that is confirmed within this time is not late, even if the selling has ended in between. */
+export const PROMPT_MS = 1000;
+/** A backlog of the orders of this time is the work in progress of a shop that keeps up. */
+const USUAL_BACKLOG_MS = 500;
+/** Above this growth of the backlog, the workers set the pace. */
+const OVERLOAD_SHARE = 0.1;
+
+/** All times here are from the steady clock of the test, in milliseconds since the epoch. */
+export interface OrderTimes {
+  readonly orderId: string;
+  readonly orderedAt: number;
+  readonly acceptedAt: number;
+  readonly seatIds?: readonly string[];
+  /** Of each seat, if the shop names them. */
+  readonly partitions?: readonly number[] | undefined;
+  /** The booking API that accepted it, if that gives its name. */
+  readonly api?: string | undefined;
+  /** The stages before the response, as far as the generator and the shop have measured them. */
+  readonly stepsMs?: Readonly<
+    Partial<Record<'generator' | 'arrival' | 'gate' | 'lock' | 'payment' | 'publish', number>>
+  >;
+}
+
+export interface Decision {
+  readonly at: number;
+  readonly isRejected: boolean;
+  /** The start of the transaction that confirmed the order, if the database was read. */
+  readonly rowAt?: number | undefined;
+}
+
+/** By order id. */
+export type Decisions = ReadonlyMap<string, Decision>;
+
+export interface Period {
+  readonly beganAt: number;
+  readonly sellingMs: number;
+  /** An order without a decision has waited until this time. */
+  readonly observedUntil: number;
+}
+
+export interface Confirmations {
+  /** From the order to its confirmation. */
+  readonly latency: Latency;
+  readonly figures: Readonly<Record<string, number>>;
+  readonly parts: Readonly<Record<string, readonly number[]>>;
+  readonly timeline: readonly ConfirmationPoint[];
+}
+
+/** The time that an order has spent in the backlog. */
+interface Wait {
+  readonly from: number;
+  readonly to: number;
+  readonly isDecided: boolean;
+}
+
+export function waitsOf(orders: readonly OrderTimes[], decisions: Decisions, { observedUntil }: Period): Wait[] {
+  return orders.map(({ orderId, acceptedAt }) => {
+    const at = decisions.get(orderId)?.at;
+    return { from: acceptedAt, to: Math.max(acceptedAt, at ?? observedUntil), isDecided: at !== undefined };
+  });
+}
+
+const lowest = (values: readonly number[]): number => values.reduce((min, value) => Math.min(min, value), Infinity);
+
+/** `orders` must not contain lost ones, because these do not wait for anything. */
+export function measureConfirmations(
+  orders: readonly OrderTimes[],
+  decisions: Decisions,
+  period: Period,
+): Confirmations {
+  const { beganAt, sellingMs } = period;
+  const waits = waitsOf(orders, decisions, period);
+  const confirmed = orders.flatMap((order) => {
+    const decision = decisions.get(order.orderId);
+    return decision === undefined || decision.isRejected ? [] : { ...order, at: decision.at };
+  });
+  const responseMs = orders.map(({ acceptedAt, orderedAt }) => acceptedAt - orderedAt);
+  const confirmMs = confirmed.map(({ at, orderedAt }) => at - orderedAt);
+  const latency = LatencyHistogram.of(confirmMs).summary();
+  const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
+  const backlogGrowthShare = backlogGrowth(waits, period);
+  const count =
+    backlogGrowthShare > OVERLOAD_SHARE ? Math.min(confirmed.length, smoothCount(confirmed, period)) : inTime.length;
+  const times = {
+    minMs: lowest(responseMs),
+    confirmMinMs: lowest(confirmMs),
+    confirmP50Ms: latency.p50,
+    confirmP99Ms: latency.p99,
+    confirmMaxMs: latency.max,
+  };
+  return {
+    latency,
+    figures: {
+      confirmedPerSecond: (1000 * count) / sellingMs,
+      ...(confirmed.length > 0 ? times : {}),
+      ...extremes(waits),
+      backlogGrowthShare,
+    },
+    parts: {
+      minMs: partsOf(responseMs, lowest),
+      p50Ms: partsOf(responseMs),
+      confirmMinMs: partsOf(confirmMs, lowest),
+      confirmP50Ms: partsOf(confirmMs),
+    },
+    timeline: timelineOf(waits, confirmed, beganAt),
+  };
+}
+
+/**
+ * Slow workers confirm in large batches, so a plain count would depend on where the period cuts the last one. This is
+ * the slope of the least-squares line through the running total of the confirmations, times the length of the period.
+ */
+function smoothCount(confirmed: readonly { readonly at: number }[], { beganAt, sellingMs }: Period): number {
+  const positions = confirmed.map(({ at }) => (at - beganAt) / sellingMs).filter((share) => share > 0 && share < 1);
+  return sum(positions.map((share) => 6 * share * (1 - share)));
+}
+
+/** `stallMs` is the longest time in which orders waited and none was decided. */
+function extremes(waits: readonly Wait[]): { maxBacklog: number; stallMs: number } {
+  const changes = waits
+    .flatMap(({ from, to }) => [[from, 1] as const, [to, -1] as const])
+    .sort(([a, aChange], [b, bChange]) => a - b || bChange - aChange);
+  let backlog = 0;
+  let maxBacklog = 0;
+  let stallMs = 0;
+  let quietSince = 0;
+  for (const [at, change] of changes) {
+    if (change < 0) stallMs = Math.max(stallMs, at - quietSince);
+    if (change < 0 || backlog === 0) quietSince = at;
+    backlog += change;
+    maxBacklog = Math.max(maxBacklog, backlog);
+  }
+  return { maxBacklog, stallMs: Math.round(stallMs) };
+}
+
+/**
+ * Returns the share of the accepted orders by which the backlog grew: 0 if the workers keep up, and 1 if they stand
+ * still. Compares the mean backlog of the first and the last third of the selling, because workers decide in batches.
+ */
+export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Period): number {
+  const thirdMs = sellingMs / 3;
+  const meanBacklog = (start: number): number =>
+    sum(waits.map(({ from, to }) => Math.max(0, Math.min(to, start + thirdMs) - Math.max(from, start)))) / thirdMs;
+  const first = meanBacklog(beganAt);
+  const last = meanBacklog(beganAt + 2 * thirdMs);
+  if (last <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
+  return Math.min(1, Math.max(0, (last - first) / ((2 / 3) * waits.length)));
+}
+
+function timelineOf(
+  waits: readonly Wait[],
+  confirmed: readonly (OrderTimes & { readonly at: number })[],
+  beganAt: number,
+): ConfirmationPoint[] {
+  const secondOf = (at: number): number => Math.max(1, Math.ceil((at - beganAt) / 1000));
+  const added = Map.groupBy(waits, ({ from }) => secondOf(from));
+  const removed = Map.groupBy(waits, ({ to, isDecided }) => (isDecided ? secondOf(to) : null));
+  const confirmations = Map.groupBy(confirmed, ({ at, acceptedAt }) => secondOf(Math.max(at, acceptedAt)));
+  let backlog = 0;
+  return Array.from({ length: waits.reduce((last, { to }) => Math.max(last, secondOf(to)), 0) }, (_, index) => {
+    const second = index + 1;
+    const ofSecond = confirmations.get(second) ?? [];
+    const longestMs = ofSecond.reduce((max, { at, orderedAt }) => Math.max(max, at - orderedAt), 0);
+    backlog += (added.get(second)?.length ?? 0) - (removed.get(second)?.length ?? 0);
+    return {
+      second,
+      confirmed: ofSecond.length,
+      backlog,
+      longestMs: ofSecond.length > 0 ? Math.round(longestMs) : null,
+    };
+  });
+}

@@ -1,0 +1,71 @@
+/** Names and explains the requests that fail. Pure. */
+import { type ApiResponse, isBankWorking, type NoResponse } from '@seatlog/shop-client';
+import type { Failure } from '../../../engine/run-folder/attempt.ts';
+
+/** A shop that works gives these responses too. */
+const ORDINARY = new Set([
+  'SEAT_TAKEN',
+  'NO_SEATS_AVAILABLE',
+  'PAYMENT_DECLINED',
+  'PAYMENT_ACTION_REQUIRED',
+  'IDEMPOTENCY_IN_FLIGHT',
+]);
+const MAX_DETAIL_LENGTH = 200;
+
+export const NOT_SENT = 'NOT_SENT';
+export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
+/** The machine of the generator could not open the connection, so the shop never saw it. */
+const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE', 'ENOBUFS']);
+
+/** `server` replaces the usual name of what the request was sent to. */
+const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
+  [NOT_SENT]: 'the buyer could not start on time',
+  [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
+  CONNECTION_REFUSED: `nothing listens at the address of ${server ?? 'the target'}`,
+  TIMEOUT: `${server ?? 'the shop'} did not respond in time`,
+  HTTP_502: `the proxy cannot reach ${server ?? 'the booking API'}`,
+  HTTP_504: `${server ?? 'the booking API'} did not respond to the proxy in time`,
+  SEAT_LOCK_UNAVAILABLE: 'the shop cannot reach Redis, which locks the seats',
+  SEAT_MAP_WARMING: 'the shop is still loading its seats into Redis',
+  STATUS_UNAVAILABLE: 'the shop cannot reach PostgreSQL',
+  RESERVATION_NOT_WRITTEN: 'the brokers did not accept the order',
+  RESERVATION_UNKNOWN: 'the brokers or the payment provider did not respond in time',
+  WAITING_ROOM_UNAVAILABLE: 'the waiting room cannot reach the brokers',
+  PAYMENT_UNAVAILABLE: 'the payment provider did not respond',
+  PAYMENT_RATE_LIMITED: 'the payment provider is at its rate limit',
+  HOLD_LIMIT_REACHED: 'a limit on unpaid seats applies; set OPERATOR_SECRET to lift the one per address',
+  PLACE_REQUIRED: 'the waiting room is open, and these buyers do not queue; use --profile page',
+});
+
+/** Returns null if the request did not fail. Only buyers who do not queue fail for lack of a place. */
+export function reasonOf(response: ApiResponse | NoResponse, queues = false): string | null {
+  if (response.status === null) {
+    const { code = '' } = response;
+    if (LOCAL_ERRORS.has(code)) return GENERATOR_LIMIT;
+    return code === 'ECONNREFUSED' ? 'CONNECTION_REFUSED' : /TIME(D?)OUT/.test(code) ? 'TIMEOUT' : 'NO_RESPONSE';
+  }
+  if (response.status < 300 || response.status === 304 || isBankWorking(response)) return null;
+  const { code } = response.body;
+  if (typeof code !== 'string' || !/^\w{1,60}$/.test(code)) return `HTTP_${response.status}`;
+  return ORDINARY.has(code) || (queues && code === 'PLACE_REQUIRED') ? null : code;
+}
+
+/** Falls back on the shop's own words. */
+export function explain(reason: string, response?: ApiResponse | NoResponse, server?: string): string {
+  const explanations = explanationsFor(server);
+  const overloaded = `${server ?? 'the shop'} turns requests away to protect itself`;
+  if (Object.hasOwn(explanations, reason)) return explanations[reason] ?? '';
+  if (response?.status === null) return `the connection failed (${response.reason})`;
+  if (response === undefined) return reason === 'OVERLOADED' ? overloaded : reason;
+  const detail = response.body['detail'];
+  const text = typeof detail === 'string' ? `"${detail.slice(0, MAX_DETAIL_LENGTH)}"` : `status ${response.status}`;
+  return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
+}
+
+/** Returns one entry per reason, the most frequent first. */
+export function addFailures(failures: readonly Failure[]): Failure[] {
+  return [...Map.groupBy(failures, ({ reason }) => reason).values()]
+    .map((same) => same.reduce((a, b) => ({ ...a, count: a.count + b.count })))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+}

@@ -1,0 +1,235 @@
+/** Starts the system for one sale. */
+import { totalmem } from 'node:os';
+import { CommandError } from '@seatlog/local-stack';
+import type { SimulatorSettings } from '@seatlog/payments';
+import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
+import { type Plan, settingsOfCells } from '../../../engine/plan/plan.ts';
+import { configsOf, type Settings } from '../../../engine/plan/settings.ts';
+import { waitingFigures } from '../../../engine/plan/simulated-waiting.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { sessionProperties } from '../../faults/index.ts';
+import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
+import type { SubjectContext } from '../../../engine/runner/subject.ts';
+import type { Phase } from '../buyers/generator.ts';
+import { parseMix, parseShares, profiles } from '../buyers/profiles.ts';
+import { needs, saleFaults, victimOf } from '../faults/sale-faults.ts';
+import { BASKET_HOLD_MS } from '../buyers/seat-requests.ts';
+import { createTour, createVenue, type Venue } from '../venue.ts';
+
+/** The generator and the audit keep all orders in memory. */
+export const MAX_BUYERS = 300_000;
+/** Cold processes cannot handle the full rate. */
+export const WARM_UP_SHARE = 0.5;
+const MIN_SEATS = 20_000;
+/** For all steps of `--find-limit`, up to about 3,000 buyers per second. */
+const SEARCH_SEATS = 100_000;
+export const MAX_SEATS = 200_000;
+/** More seats than requested, so that buyers are not rejected because the event is sold out. */
+const SPARE_SEATS = 1.05;
+/** With `--rate auto`, the halls are created before the rate is known. */
+const AUTO = { rate: 3000, warmUpSeconds: 30 };
+/** The warm-up continues until its rate is steady. */
+const EXTRA_WARM_UP_SECONDS = 5;
+
+/** The work for a batch shows only at its commit, so long batches would lower the confirmed rate of a short measurement. */
+const WORK_PER_BATCH_MS = 300;
+
+const LIMITS_OF_THE_DEMO = {
+  MAX_HELD_SEATS_PER_ADDRESS: '48',
+  MAX_SEATS_PER_SESSION: '12',
+  CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
+};
+
+/** Timeouts that would otherwise make an attempt with a fault take minutes. */
+const shortTimeouts = [
+  {
+    fault: /relay/,
+    variables: { LEASE_MS: '3000' },
+    note: 'With a killed relay, the lease of an outbox row is 3 s instead of 30 s.',
+  },
+  {
+    fault: /add-partitions/,
+    variables: { METADATA_MAX_AGE_MS: '1000' },
+    note: 'With new partitions, clients refresh their metadata every second instead of every 5 s.',
+  },
+  {
+    fault: /api|leader|broker|two|controller|random/,
+    variables: { ORDER_COMPLETION_TIMEOUT_MS: '20000' },
+    note: 'If the booking API or a broker fails, incomplete orders are rejected after 20 s instead of 120 s.',
+  },
+];
+
+export function shortTimeoutsOf(settings: Settings): typeof shortTimeouts {
+  return shortTimeouts.filter(({ fault }) => fault.test(settings.fault));
+}
+
+export function plannedBuyers({ rate }: Settings, seconds: number): number {
+  return (typeof rate === 'number' ? rate : AUTO.rate) * seconds;
+}
+
+export type Venues = Readonly<Record<Phase, Venue>>;
+
+export function seatsFor(settings: Settings, seconds: number): number {
+  const seats = plannedBuyers(settings, seconds) * (1 + parseMix(settings.mix).pairs);
+  return Math.min(MAX_SEATS, Math.ceil(seats * SPARE_SEATS));
+}
+
+export function createVenues(eventId: string, settings: Settings, load?: LoadPlan, ownHall?: Venue): Venues {
+  const warmUpSeconds = settings['warm-up'] + (settings.rate === 'auto' ? AUTO.warmUpSeconds : EXTRA_WARM_UP_SECONDS);
+  const seats =
+    settings.seats ||
+    (profiles[settings.profile].seats ??
+      Math.max(load?.findsLimit ? SEARCH_SEATS : MIN_SEATS, seatsFor(settings, settings.seconds)));
+  return {
+    'warm-up': createVenue(`${eventId}-warm-up`, seatsFor(settings, warmUpSeconds * WARM_UP_SHARE)),
+    measurement: ownHall ?? createTour(eventId, settings.dates, seats),
+  };
+}
+
+export function startSaleStack(
+  context: SubjectContext,
+  settings: Settings,
+  sales: readonly Venues[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<Stack> {
+  const venues = sales.flatMap((sale) => Object.values(sale)).flatMap((venue) => [venue, ...(venue.laterDates ?? [])]);
+  const { plan, dataDirectory, external, signal } = context;
+  const { partitions, brokers, apis, workers, 'work-per-seat': workMs } = settings;
+  const cells = plan.cells.map((cell) => cell.settings);
+  return startTicketing({
+    dataDirectory,
+    fresh: true,
+    temporary: true,
+    external,
+    signal,
+    events: venues.flatMap(({ event, definition }) => (definition ? [] : event)),
+    ownEvents: venues.flatMap(({ definition }) => definition ?? []),
+    partitions,
+    brokers,
+    apis,
+    workers,
+    proxied: needs(cells, 'proxies'),
+    separateController: needs(cells, 'separate-controller'),
+    // The work begins with the measurement, so that the warm-up leaves no backlog.
+    simulated: {
+      ...(workMs > 0 ? { workPerSeatMs: 0 } : {}),
+      ...(cells.some((cell) => cell['replica-distance'] > 0)
+        ? { replicaDistanceMs: settings['replica-distance'] }
+        : {}),
+    },
+    ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
+    ...(settings.crowd === 'on' ? { ports: { eventStatistics: null }, expectsCrowd: true } : {}),
+    ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
+    appEnvironment: {
+      SEATLOG_LAB: '1',
+      WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
+      ...(settings.profile === 'fans' && LIMITS_OF_THE_DEMO),
+      ...(settings['queue-pace'] > 0 && { WAITING_ROOM_SHOP_PACE: String(settings['queue-pace']) }),
+      PRODUCER_ACKS: settings.acks,
+      PARTITION_KEY: settings.key,
+      ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),
+      BOOKING_MODE: settings.guards === 'all' ? settings.mode : 'unguarded',
+      ...(profiles[settings.profile].shops ? {} : { BASKET_HOLD_MS: String(BASKET_HOLD_MS) }),
+      ...Object.fromEntries(shortTimeoutsOf(settings).flatMap((one) => Object.entries(one.variables))),
+      ...variables,
+    },
+    brokerProperties: {
+      ...(settings.durability === 'synced' ? { 'log.flush.interval.messages': '1' } : {}),
+      ...(failsBroker(settings) ? sessionProperties(settings['session-timeout']) : {}),
+      ...configsOf(settings, 'broker'),
+    },
+    onProgress({ step, state, detail }) {
+      if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
+    },
+  });
+}
+
+export function failsBroker(settings: Settings): boolean {
+  return saleFaults(settings).some(
+    (each) => victimOf(each) === 'broker' && !(each.type === 'broker' && each.fault.type === 'add-partitions'),
+  );
+}
+
+const SHARES = {
+  declined: 'declineShare',
+  challenged: 'challengeShare',
+  lost: 'lostResponseShare',
+  errors: 'serverErrorShare',
+  'late-webhooks': 'lateWebhookShare',
+  'doubled-webhooks': 'doubledWebhookShare',
+  'missing-webhooks': 'missingWebhookShare',
+} as const;
+
+type ShareName = keyof typeof SHARES;
+
+/** Any setting or fault of the provider selects the simulated one, because the in-process simulator has none. */
+export function providerOf(settings: Settings): Settings['provider'] {
+  const isChanged = Object.values(simulatorSettingsOf(settings)).some(Boolean) || settings.fault.includes('provider');
+  return isChanged ? 'simulated' : settings.provider;
+}
+
+/** Throws a `CommandError` for settings that do not fit together. */
+function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
+  const { 'provider-latency': latencyMs, 'provider-p99': latencyP99Ms, 'provider-faults': faults } = settings;
+  if (latencyP99Ms > 0 && latencyP99Ms < latencyMs) {
+    throw new CommandError(`--provider-p99 ${latencyP99Ms} is below the median, --provider-latency ${latencyMs}.`);
+  }
+  const names = Object.keys(SHARES) as ShareName[];
+  const shares: Partial<Record<ShareName, number>> =
+    faults.toLowerCase() === 'none' ? {} : parseShares('--provider-faults', faults, names);
+  return {
+    latencyMs,
+    latencyP99Ms,
+    rateLimit: settings['provider-limit'],
+    // Without them, only challenges would cause webhooks.
+    webhooksForRequests: Object.keys(shares).some((name) => name.endsWith('webhooks')),
+    ...Object.fromEntries(names.map((name) => [SHARES[name], shares[name] ?? 0])),
+  };
+}
+
+/** The memory that a machine needs for each shop that it keeps warm, including room for other programs. */
+const BYTES_PER_SHOP = 2.5 * 2 ** 30;
+/** Even an idle shop takes some CPU time from the one whose turn it is. */
+const MAX_WARM_SHOPS = 5;
+
+/** Whether each value of a list can keep a shop of its own for short turns. Only a steady load can be cut into turns. */
+export function takesTurns(plan: Plan): boolean {
+  const cells = settingsOfCells(plan);
+  const { curve, event, findsLimit } = plan.load ?? {};
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return (
+    [curve, event, findsLimit, ...Object.values(externalServices())].every((one) => one === undefined) &&
+    cells.every(({ profile, rate, seats }) => profile === 'constant' && rate !== 'auto' && seats === 0) &&
+    waitingFigures('ticketing', cells).length === 0 &&
+    cells.length <= Math.min(MAX_WARM_SHOPS, memory / BYTES_PER_SHOP)
+  );
+}
+
+/** What a running shop can change. It can only stop workers, so the cells with the most workers come first. */
+const SWITCHABLE = new Set(['partitions', 'workers', 'key', 'acks', 'work-per-seat', 'replica-distance', 'rate']);
+/** These leave nothing behind in the shop, except that other brokers lead. */
+const HARMLESS_FAULTS = new Set(['kill-leader', 'hold-followers', 'hold-follower', 'slow-followers']);
+/** Each audit reads all orders of the shop. */
+const MAX_ORDERS = 50_000;
+
+/**
+ * Whether the cells of a run can take turns in one shop, which saves most of their time. Only for simulated waiting,
+ * because CPU time and speeds would depend on the earlier sales.
+ */
+export function sharesShop(cells: readonly Settings[]): boolean {
+  const [first] = cells;
+  if (first === undefined || cells.length < 2 || waitingFigures('ticketing', cells).length === 0) return false;
+  const isAlike = (settings: Settings): boolean =>
+    Object.keys({ ...first, ...settings }).every(
+      (name) => SWITCHABLE.has(name) || settings[name as keyof Settings] === first[name as keyof Settings],
+    );
+  return (
+    cells.every((settings) => isAlike(settings) && ['seat', 'event'].includes(settings.key)) &&
+    first.profile === 'constant' &&
+    first.mode === 'async' &&
+    first.web === 'off' &&
+    saleFaults(first).every((each) => each.type === 'broker' && HARMLESS_FAULTS.has(each.fault.type)) &&
+    sum(cells.map(({ rate, seconds }) => Number(rate) * seconds)) <= MAX_ORDERS &&
+    Object.values(externalServices()).every((server) => server === undefined)
+  );
+}

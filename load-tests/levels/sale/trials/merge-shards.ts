@@ -1,0 +1,196 @@
+/** Makes one run of the folders of all shards of a load test. */
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { readJournal } from '@seatlog/audit';
+import { CommandError } from '@seatlog/local-stack';
+import { readTextFile } from '@seatlog/runtime';
+import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
+import type { Plan } from '../../../engine/plan/plan.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { Attempt, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
+import type { RunFolder } from '../../../engine/run-folder/run-folder.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { addCounts, addLatencies, addNumbers } from './add-loads.ts';
+import type { ShopSigns } from '../causes/measured-sale.ts';
+import { measureConfirmations, type Period } from '../outcomes/confirmations.ts';
+import { addFailures } from '../outcomes/failures.ts';
+import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
+import { type CheckedOrder, decisionsOf, outsideVerdict } from '../verdict/outside-check.ts';
+import { checkAccepted, judgeLoad } from './sale-load.ts';
+import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';
+
+const MAX_FILE_BYTES = 500 * 2 ** 20;
+
+interface ShardRun {
+  readonly path: string;
+  readonly plan: Plan;
+  readonly load: LoadPlan;
+  readonly attempt: Attempt;
+  readonly details: {
+    readonly beganAt: number;
+    readonly seatMapViolations: readonly string[];
+    readonly signs?: ShopSigns;
+  };
+}
+
+export async function mergeShards(
+  folders: readonly RunFolder[],
+  stores: Stores | undefined,
+  signal: AbortSignal,
+): Promise<{ readonly plan: Plan & { readonly load: LoadPlan }; readonly attempt: Attempt }> {
+  const shards = folders.map(readShard);
+  const first = checkComplete(shards);
+  const attempts = shards.map(({ attempt }) => attempt);
+  const orders = shards.flatMap(({ path }) =>
+    readTextFile(join(path, ORDERS_FILE), { maxBytes: MAX_FILE_BYTES })
+      .split('\n')
+      .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as CheckedOrder))),
+  );
+  const settings = first.plan.cells[0]?.settings as Settings;
+  const ofOrders = outsideVerdict(orders);
+  const ofSeatMaps = shards.flatMap(({ details }) => details.seatMapViolations);
+  const outside = { ...ofOrders, violations: [...ofOrders.violations, ...ofSeatMaps] };
+  const { lostOrderIds, acceptedAfterLeaving, ...checked } =
+    stores === undefined
+      ? outside
+      : await withFullAudit(outside, stores, {
+          journal: shards.flatMap(({ path }) => readJournal(join(path, JOURNAL_FILE))),
+          settings,
+          settleMs: first.load.settleMs,
+          signal,
+        });
+  const { shop } = first.attempt;
+  const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
+  const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
+  const period = periodOf(shards, kept);
+  const decisions = decisionsOf(kept);
+  const confirmations = period && measureConfirmations(kept, decisions, period);
+  const load: Attempt = {
+    ...(attempts.find(({ bottleneck }) => bottleneck?.type === 'generator') ?? first.attempt),
+    counts: addCounts(attempts.map(({ counts }) => counts)),
+    latencyMs: {
+      fromSchedule: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSchedule)),
+      fromSend: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSend)),
+      ...(confirmations && { toConfirmation: confirmations.latency }),
+    },
+    figures: {
+      ...addFigures(attempts),
+      ...confirmations?.figures,
+      seatsSold,
+      ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
+    },
+    confirmations: confirmations?.timeline,
+    failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
+    saturated: attempts.some(({ saturated }) => saturated),
+    cpuMsPerThousand: {},
+    series: addSeries(shards),
+    details: undefined,
+    ...(shop && { shop: { ...shop, acksOfLost: lostOrderIds?.size && shop.acks.length === 1 ? shop.acks : [] } }),
+  };
+  const observed = {
+    ...first.details.signs,
+    orders: kept,
+    decisions,
+    peakCores: new Map(),
+    notConfirmed: checked.unfinished?.notConfirmed ?? 0,
+  };
+  // Only a shard knows that its own generator was too slow.
+  const verdict =
+    period &&
+    load.bottleneck?.type !== 'generator' &&
+    judgeLoad(load, first.load, settings, { ...period, ...observed });
+  // The verdict of the merge sees no CPU times.
+  const wasCpuFull = load.wasCpuFull === true;
+  const note = `${shards.length} shards sent the load, the first with: ${first.plan.command}. The latency of a single second is that of the slowest shard.`;
+  return {
+    plan: { ...first.plan, load: { ...first.load, shard: undefined }, notes: [...first.plan.notes, note] },
+    attempt: {
+      ...load,
+      ...verdict,
+      ...checked,
+      wasCpuFull,
+      violations: [...checkAccepted(load), ...checked.violations],
+    },
+  };
+}
+
+function readShard(folder: RunFolder): ShardRun {
+  const { plan, attempts } = folder.read();
+  const [attempt] = attempts;
+  if (plan.load?.shard === undefined) throw new CommandError(`${folder.path} is not a run with --shard.`);
+  if (attempt === undefined || attempt.status === 'failed')
+    throw new CommandError(`The shard in ${folder.path} has no result. ${attempt?.why ?? 'It has not finished.'}`);
+  if (attempt.isInterrupted) throw new CommandError(`The shard in ${folder.path} was interrupted.`);
+  return { path: folder.path, plan, load: plan.load, attempt, details: attempt.details as ShardRun['details'] };
+}
+
+/** The URL may differ, because shards may reach the shop on different ways. */
+function checkComplete(shards: readonly ShardRun[]): ShardRun {
+  const [first] = shards;
+  if (first === undefined) throw new CommandError('Name the folders of the shards.');
+  const shared = ({ plan, load: { event, curve, startAt, shard } }: ShardRun) => {
+    const { rate, seconds, profile, crowd } = plan.cells[0]?.settings ?? {};
+    return { event, 'start-at': startAt, stages: curve, shard: shard?.count, rate, seconds, profile, crowd };
+  };
+  for (const other of shards) {
+    const expected = new Map(Object.entries(shared(first)));
+    const [name] =
+      Object.entries(shared(other)).find(([key, value]) => !isDeepStrictEqual(value, expected.get(key))) ?? [];
+    if (name !== undefined)
+      throw new CommandError(`${first.path} and ${other.path} belong to different tests: their --${name} differs.`);
+  }
+  const count = first.load.shard?.count ?? 0;
+  for (let index = 1; index <= count; index += 1) {
+    const { length } = shards.filter(({ load }) => load.shard?.index === index);
+    if (length !== 1)
+      throw new CommandError(
+        `Shard ${index}/${count} is ${length === 0 ? 'missing' : 'named twice'}. Name each folder once.`,
+      );
+  }
+  return first;
+}
+
+/** Shards of earlier releases have no times of decisions. */
+function periodOf(shards: readonly ShardRun[], orders: readonly CheckedOrder[]): Period | undefined {
+  if (shards.some(({ attempt }) => attempt.confirmations === undefined)) return undefined;
+  const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
+  const endedAt = Math.max(
+    ...shards.map(({ details, attempt }) => details.beganAt + (attempt.figures['sellingMs'] ?? 0)),
+  );
+  const observedUntil = orders.reduce((last, { checkedAt = 0 }) => Math.max(last, checkedAt), endedAt);
+  return { beganAt, sellingMs: endedAt - beganAt, observedUntil };
+}
+
+/** Times cannot be added, so the largest one stands for all. */
+function addFigures(attempts: readonly Attempt[]): Record<string, number> {
+  const total = addNumbers(attempts.map(({ figures }) => figures));
+  for (const name of Object.keys(total).filter((one) => one.endsWith('Ms')))
+    total[name] = Math.max(...attempts.map(({ figures }) => figures[name] ?? 0));
+  return total;
+}
+
+function addSeries(shards: readonly ShardRun[]): SeriesPoint[] {
+  const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
+  const points = shards
+    .flatMap(({ attempt, details }) =>
+      attempt.series.map((point) => ({
+        ...point,
+        second: point.second + Math.round((details.beganAt - beganAt) / 1000),
+      })),
+    )
+    .sort((a, b) => a.second - b.second);
+  return [...Map.groupBy(points, ({ second }) => second)].map(([second, same]) => {
+    const max = (name: 'lag' | 'p50Ms' | 'p99Ms'): number | null => {
+      const values = same.flatMap((point) => point[name] ?? []);
+      return values.length === 0 ? null : Math.max(...values);
+    };
+    return {
+      second,
+      offered: sum(same.map(({ offered }) => offered)),
+      acked: sum(same.map(({ acked }) => acked)),
+      failures: addNumbers(same.map(({ failures = {} }) => failures)),
+      delivered: sum(same.map(({ delivered }) => delivered)),
+      ...{ isr: null, lag: max('lag'), p50Ms: max('p50Ms'), p99Ms: max('p99Ms') },
+    };
+  });
+}

@@ -1,0 +1,413 @@
+/** Runs the generator in its own process, against the lab's shop or any other. */
+import { addAbortListener } from 'node:events';
+import { programFile } from '@seatlog/local-stack';
+import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
+import { curveSchedule } from '../../../engine/generator/arrival-schedule.ts';
+import { RemoteObject } from '../../../engine/generator/remote-object.ts';
+import { CLOCK_ORIGIN, steadyNow } from '../../../engine/generator/steady-clock.ts';
+import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
+import { Standstills } from '../../../engine/machine/standstills.ts';
+import { type LoadPlan, MAX_LATE_START_MS } from '../../../engine/plan/load-plan.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { CapacityStep, LimitStep, Measurement } from '../../../engine/run-folder/attempt.ts';
+import { FAN_FIGURES, type FoundPace } from '../../../engine/run-folder/rehearsal.ts';
+import { findCapacity } from '../../../engine/runner/load-steps.ts';
+import type { SubjectContext } from '../../../engine/runner/subject.ts';
+import { judgeThresholds, limitOf, loadReaders } from '../../../engine/statistics/load-figures.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { addLoads } from './add-loads.ts';
+import { judgeSale } from '../causes/bottleneck.ts';
+import type { FanSecond } from '../causes/fan-time.ts';
+import type { MeasuredSale } from '../causes/measured-sale.ts';
+import { paceOf } from '../causes/pace.ts';
+import {
+  type Confirmations,
+  type Decisions,
+  measureConfirmations,
+  type OrderTimes,
+} from '../outcomes/confirmations.ts';
+import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
+import type { GeneratorEvent, GeneratorJob, LoadResult } from '../buyers/generator.ts';
+import type { GeneratorMethods } from '../buyers/generator-main.ts';
+import { largerSale } from '../pace/larger-sale.ts';
+import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
+import { PaceSearch } from '../pace/pace-search.ts';
+import { isMeantToSellOut, parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
+import { MAX_BUYERS } from '../shop/sale-stack.ts';
+import type { Checked } from '../verdict/sale-verdict.ts';
+import type { ShopObserver } from '../observers/shop-observer.ts';
+import { eventIdsOf } from '../venue.ts';
+
+/**
+ * Waiting buyers survive garbage collections. With the default size of the young generation, copying them pauses the
+ * generator for up to 120 ms every two seconds, and the pauses would count as latency of the system.
+ */
+export const GENERATOR_OPTIONS = ['--max-semi-space-size=4'];
+const MIN_SERVED_SHARE = 0.97;
+/** If the last response comes later than this after the last arrival, requests have queued up. */
+const MAX_OVERRUN_MS = 500;
+/** Two bisections bring a search within 12 % of the limit. */
+const BISECTIONS = 2;
+/** How long an interrupted test waits for the confirmations of its last orders. */
+const STOP_SETTLE_MS = 1000;
+const SETTLE_INTERVAL_MS = 200;
+
+export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'>;
+
+/** Knows when the accepted orders were decided. */
+export interface DecisionSource {
+  count(): number | Promise<number>;
+  /** May leave out other orders than these. */
+  read(orders: readonly OrderTimes[]): Decisions | Promise<Decisions>;
+}
+
+/** Resolves when `accepted` orders are decided, or none has been for `quietMs`. */
+export async function settle(
+  source: Pick<DecisionSource, 'count'>,
+  accepted: number,
+  quietMs: number,
+  signal: AbortSignal,
+  intervalMs = SETTLE_INTERVAL_MS,
+) {
+  let decided = -1;
+  let progressAt = performance.now();
+  while (performance.now() - progressAt < quietMs) {
+    const current = await source.count();
+    if (current >= accepted) return;
+    if (current > decided) {
+      decided = current;
+      progressAt = performance.now();
+    }
+    await systemSleep(intervalMs, signal);
+  }
+}
+
+/** What is known about a sale after its check. */
+export interface Aftermath extends Pick<Checked, 'lostOrderIds' | 'unfinished'> {
+  readonly decisions: Decisions;
+  readonly observedUntil: number;
+  readonly peakCores: ReadonlyMap<string, number>;
+}
+
+export type SaleGenerator = RemoteObject<GeneratorMethods, GeneratorEvent>;
+
+export function startGenerator(): SaleGenerator {
+  return new RemoteObject(programFile('lab-buyers'), GENERATOR_OPTIONS);
+}
+
+export class SaleLoad implements AsyncDisposable {
+  readonly generator: SaleGenerator;
+  readonly #context: SubjectContext;
+  readonly #settings: Settings;
+  readonly #decisions: DecisionSource;
+  readonly #observer: ShopObserver;
+  readonly #stopSignal: AbortSignal;
+  readonly #standstills = new Standstills();
+  /** Only of a rehearsal. */
+  readonly #seconds: FanSecond[] = [];
+  #seats = 0;
+  #sale: ControlledSale = { bookingApiUrl: '', eventIds: [], operatorSecret: undefined };
+  #foundPace: FoundPace | undefined;
+  #steps: readonly LimitStep[] | undefined;
+  /** The steps of a search, in their order. */
+  readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly confirmations: Confirmations }[] = [];
+
+  constructor(
+    context: SubjectContext,
+    settings: Settings,
+    decisions: DecisionSource,
+    observer: ShopObserver,
+    generator = startGenerator(),
+  ) {
+    this.generator = generator;
+    this.#context = context;
+    this.#settings = settings;
+    this.#decisions = decisions;
+    this.#observer = observer;
+    this.#stopSignal = context.stopSignal ?? context.signal;
+  }
+
+  /** `demand` is for a hall that more buyers than those of this job share. */
+  prepare(
+    job: Omit<GeneratorJob, 'settings' | 'curve' | 'shard'>,
+    demand?: { sales: number; freeSeats: number },
+  ): Promise<void> {
+    const { plan, onProgress } = this.#context;
+    const { curve, shard, settleMs: patienceMs } = plan.load ?? {};
+    const { rate, seconds } = this.#settings;
+    this.#seats = job.venues.measurement.seatIds.length;
+    const { bookingApiUrl, operatorSecret, venues } = job;
+    this.#sale = { bookingApiUrl, operatorSecret, eventIds: eventIdsOf(venues.measurement) };
+    const buyers = (curve === undefined ? Number(rate) * seconds : curveSchedule(curve).count) * (demand?.sales ?? 1);
+    const warning =
+      plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
+    if (warning) onProgress(warning);
+    const queue = this.#observer.shortAcceptQueue;
+    if (queue) onProgress(`! This machine lets only ${queue.size} new connections wait. ${acceptQueueRemedy(queue)}`);
+    // Creating sessions would warm the shop up.
+    const sessions = this.#settings.crowd === 'on' ? 0 : job.sessions;
+    return this.generator.call('prepare', {
+      ...job,
+      sessions,
+      settings: this.#settings,
+      curve,
+      shard,
+      patienceMs,
+      clockOrigin: CLOCK_ORIGIN,
+    });
+  }
+
+  async rehearse(offeredPerSecond: number, seconds: number): Promise<CapacityStep> {
+    const load = await this.generator.call('offer', 'warm-up', offeredPerSecond, seconds);
+    const ackedPerSecond = (1000 * load.counts.acked) / Math.max(seconds * 1000, load.endedAt - load.beganAt);
+    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: hasKeptUp(load, this.#settings) };
+  }
+
+  /** How long before the opening of the sale the first fan arrives. */
+  get earlyMs(): number {
+    return 1000 * this.#settings.seconds * parseMix(this.#settings.mix).early;
+  }
+
+  /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. `operatorSecret` is for setting the pace. */
+  async measure(rate: number, saleStartsAt?: number, operatorSecret = this.#sale.operatorSecret): Promise<LoadResult> {
+    const { plan, signal, onProgress } = this.#context;
+    const pace = this.#settings['queue-pace'] || null;
+    // A temporary shop has started with its pace.
+    const setsPace = plan.load?.findsPace || (pace !== null && plan.load?.target !== undefined);
+    await using control = setsPace ? await PaceControl.open({ ...this.#sale, operatorSecret }, pace, onProgress) : null;
+    const untilFirstFanMs = Math.max(0, (saleStartsAt ?? 0) - this.earlyMs - Date.now());
+    const waitMs = plan.load?.startAt === undefined ? untilFirstFanMs : plan.load.startAt - Date.now();
+    if (waitMs < -MAX_LATE_START_MS)
+      throw new Error(`It was ready ${Math.round(-waitMs / 1000)} s after --start-at. Choose a later time.`);
+    if (waitMs > 0) {
+      onProgress(`waiting ${Math.ceil(waitMs / 1000)} s for the start`);
+      await systemSleep(waitMs, signal);
+    }
+    await this.#observer.start();
+    onProgress('selling', 'selling');
+    using _stop = addAbortListener(this.#stopSignal, () => void this.generator.call('stop').catch(() => undefined));
+    this.#addAdmissionToSeconds();
+    if (control !== null && plan.load?.findsPace) return await this.#findPace(control, rate, saleStartsAt);
+    return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate, saleStartsAt));
+  }
+
+  /** If the user interrupts the test before the check has ended, or if a load test cannot be checked, returns only what has been measured. */
+  async checkUnlessStopped(
+    load: LoadResult,
+    peakCores: Aftermath['peakCores'],
+    check: (signal: AbortSignal) => Promise<Measurement>,
+  ): Promise<Measurement> {
+    const signal = this.#stopSignal;
+    try {
+      signal.throwIfAborted();
+      return await abortable(check(signal), signal);
+    } catch (error) {
+      if (!signal.aborted && this.#context.plan.load === undefined) throw error;
+      const end = signal.aborted ? ({ isInterrupted: true } as const) : { checkError: errorMessage(error) };
+      const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
+      await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
+      // A fault may have stopped the database.
+      const decisions = await Promise.resolve(this.#decisions.read(load.orders)).catch(() => new Map());
+      const measurement = this.summarize(load, { decisions, observedUntil: steadyNow(), peakCores });
+      return { ...measurement, verdict: {}, violations: [], ...end };
+    }
+  }
+
+  /** Returns the speeds of the sale, and what limited them. */
+  summarize(load: LoadResult, aftermath: Aftermath): LoadMeasurement {
+    const { decisions, observedUntil, lostOrderIds, unfinished, peakCores } = aftermath;
+    const steps = this.#steps;
+    const settings = this.#settings;
+    const { held, broken } = limitOf({ steps });
+    const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
+    const kept = load.orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
+    const confirmations =
+      stepAt(held ?? broken)?.confirmations ?? measureConfirmations(kept, decisions, { ...load, observedUntil });
+    const limiting = stepAt(broken) ?? stepAt(held) ?? { load, confirmations };
+    const measurement = measurementOf(load, confirmations);
+    const startAt = this.#context.plan.load?.startAt;
+    const figures = {
+      ...measurement.figures,
+      ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
+      ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }),
+    };
+    const { beganAt, sellingMs, orders } = limiting.load;
+    const signs = this.#observer.signs(beganAt, beganAt + sellingMs);
+    const lastConfirmationBy = limiting.load.endedAt + limiting.confirmations.latency.max;
+    const verdict = judgeLoad(measurementOf(limiting.load, limiting.confirmations), this.#context.plan.load, settings, {
+      ...{ beganAt, sellingMs, observedUntil, decisions, peakCores },
+      ...signs,
+      standstillMs: this.#standstills.msBetween(beganAt, lastConfirmationBy),
+      orders: orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
+      notConfirmed: unfinished?.notConfirmed ?? 0,
+    });
+    return {
+      ...measurement,
+      figures,
+      ...verdict,
+      parts: { ...confirmations.parts, ...load.fans?.parts },
+      rehearsal: load.fans && {
+        ...load.fans.rehearsal,
+        foundPace: this.#foundPace,
+        pace: paceOf(
+          verdict.bottleneck,
+          { ...signs, hasFlags: this.#context.plan.load?.target === undefined },
+          { seconds: this.#seconds, stepsMs: load.fans.stepsMs, figures },
+        ),
+      },
+      steps,
+      confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,
+    };
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.#standstills[Symbol.dispose]();
+    return this.generator[Symbol.asyncDispose]();
+  }
+
+  #offer(rate: number, saleStartsAt?: number): Promise<LoadResult> {
+    return this.generator.call('offer', 'measurement', rate, this.#settings.seconds, saleStartsAt);
+  }
+
+  #addAdmissionToSeconds(): void {
+    const { onEvent } = this.generator;
+    this.generator.onEvent = (event) => {
+      if (event.type !== 'second') return onEvent(event);
+      const point = { ...event.point, admission: this.#observer.admissionOf(this.#sale.eventIds) };
+      if (point.fans) this.#seconds.push(point);
+      onEvent({ ...event, point });
+    };
+  }
+
+  async #findPace(control: PaceControl, rate: number, saleStartsAt?: number): Promise<LoadResult> {
+    const { plan, onProgress } = this.#context;
+    const { onEvent } = this.generator;
+    const search = new PaceSearch(this.#settings.think);
+    this.generator.onEvent = (event) => {
+      onEvent(event);
+      if (event.type !== 'second' || event.activity === undefined || search.isOver || this.#stopSignal.aborted) return;
+      const { offered: arrivals, acked: orders, failures = {} } = event.point;
+      const previous = search.pace;
+      const failedRequests = sum(Object.values(failures));
+      search.observe({ ...event.activity, arrivals, orders, failedRequests, queue: control.queue });
+      if (search.pace !== previous) onProgress(`setting the pace to ${search.pace} per second`);
+      if (!search.isOver) return control.update(search.pace);
+      onProgress('the search has ended, so the waiting fans go home');
+      this.generator.call('dismiss').catch(() => undefined);
+    };
+    const load = await this.#offer(rate, saleStartsAt);
+    if (this.#stopSignal.aborted && !search.isOver) return load;
+    this.#foundPace = { ...search.result, larger: largerSale(plan, this.#settings, search.result) };
+    return load;
+  }
+
+  /** Leaves out the time between the steps, like the series. */
+  #timelineOfSteps(): Confirmations['timeline'] {
+    return this.#tried.flatMap(({ load: { firstSecond, lastSecond }, confirmations }) =>
+      confirmations.timeline
+        .map((point) => ({ ...point, second: firstSecond + point.second - 1 }))
+        .filter(({ second }) => second <= lastSecond),
+    );
+  }
+
+  /** Stops before the seats run out, because a shop that is sold out is fast. */
+  async #findLimit(firstRate: number): Promise<LoadResult> {
+    const { seconds, profile, mix } = this.#settings;
+    const { thresholds = [], settleMs = 0 } = this.#context.plan.load ?? {};
+    const signal = this.#stopSignal;
+    const tried = this.#tried;
+    const needsSeats = profiles[profile].seats !== 1;
+    let buyersLeft = Math.min(MAX_BUYERS, needsSeats ? this.#seats / (1 + parseMix(mix).pairs) : Infinity);
+    let accepted = 0;
+    const offer = async (rate: number): Promise<LimitStep | null> => {
+      if (tried.length > 0 && (signal.aborted || rate * seconds > buyersLeft)) return null;
+      this.#context.onProgress(`trying ${rate} buyers per second`);
+      const load = await this.#offer(rate);
+      buyersLeft -= load.counts.offered;
+      accepted += load.orders.length;
+      // The next step must not inherit a backlog.
+      await settle(this.#decisions, accepted, settleMs, signal).catch(() => undefined);
+      const period = { ...load, observedUntil: steadyNow() };
+      const confirmations = measureConfirmations(load.orders, await this.#decisions.read(load.orders), period);
+      tried.push({ rate, load, confirmations });
+      if (signal.aborted) return null;
+      const missed = judgeThresholds(thresholds, measurementOf(load, confirmations)).filter(({ held }) => !held);
+      const { p50, p95, p99, max } = load.fromSchedule;
+      const { confirmedPerSecond, maxBacklog } = confirmations.figures;
+      const ackedPerSecond = (1000 * load.counts.acked) / load.sellingMs;
+      const speeds = { ackedPerSecond, confirmedPerSecond, maxBacklog, p50Ms: p50, p95Ms: p95, p99Ms: p99, maxMs: max };
+      return { offeredPerSecond: rate, ...speeds, held: missed.length === 0, missed };
+    };
+    this.#steps = (await findCapacity(offer, firstRate, BISECTIONS)).steps;
+    return tried.map(({ load }) => load).reduce(addLoads);
+  }
+}
+
+type Observed = Omit<MeasuredSale, 'seconds' | 'buyers' | 'failures' | 'generatorDelayP99Ms' | 'missed' | 'hasFlags'>;
+
+export function judgeLoad(load: LoadMeasurement, plan: LoadPlan | undefined, settings: Settings, observed: Observed) {
+  const { seconds, counts, figures, failures = [], generatorDelayP99Ms = 0 } = load;
+  const { soldOutBuyers = 0, queuedBuyers: queued = 0 } = figures;
+  const soldOut = isMeantToSellOut(settings) ? 0 : soldOutBuyers;
+  const buyers = { offered: counts.offered, failed: loadReaders.failedBuyers(load), soldOut, queued };
+  // The steps of fans are not about the times of orders, which this verdict explains.
+  const thresholds = plan?.thresholds.filter(({ name }) => settings.profile !== 'fans' || !FAN_FIGURES.includes(name));
+  const missed = judgeThresholds(thresholds ?? [], load).find(({ held, value }) => !held && value !== null)?.name;
+  return judgeSale({
+    ...observed,
+    seconds,
+    buyers,
+    failures,
+    generatorDelayP99Ms,
+    missed,
+    hasFlags: plan?.target === undefined,
+    isWithoutLog: settings.mode === 'sync',
+  });
+}
+
+function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMeasurement {
+  const { seconds, counts, fromSchedule, fromSend, failures, generatorDelayP99Ms } = load;
+  return {
+    seconds,
+    counts: { ...counts, delivered: 0 },
+    latencyMs: { fromSchedule, fromSend, ...(confirmations && { toConfirmation: confirmations.latency }) },
+    figures: {
+      sellingMs: load.sellingMs,
+      connectionLimit: load.connectionLimit,
+      ...load.otherRequests,
+      ...load.crowd,
+      ...load.shoppers,
+      ...load.fans?.figures,
+      ...confirmations?.figures,
+    },
+    failures,
+    generatorDelayP99Ms,
+  };
+}
+
+/** A buyer who learns that the seat is taken has been served. */
+export function hasKeptUp(load: LoadResult, settings?: Settings): boolean {
+  const { counts, beganAt, endedAt, crowd, seconds } = load;
+  if (crowd !== undefined) return counts.dropped === 0 && crowd.placeP99Ms <= PLACE_TARGET_MS;
+  if (load.shoppers !== undefined) return loadReaders.failedShare(measurementOf(load)) <= 1 - MIN_SERVED_SHARE;
+  const served = counts.started - counts.undecided - (counts.refused['OVERLOADED'] ?? 0);
+  const providerMs = Math.max(settings?.['provider-latency'] ?? 0, settings?.['provider-p99'] ?? 0);
+  const maxMs = seconds * 1000 + providerMs + MAX_OVERRUN_MS;
+  return served >= counts.offered * MIN_SERVED_SHARE && endedAt - beganAt <= maxMs;
+}
+
+/** Names the reason if no order was accepted. */
+export function checkAccepted({ counts, failures = [], figures }: LoadMeasurement): readonly string[] {
+  if (counts.acked > 0) return [];
+  const [refusal] = Object.entries(counts.refused).sort(([, a], [, b]) => b - a)[0] ?? [];
+  const [main] = failures;
+  const reason =
+    main !== undefined
+      ? `${main.explanation} (${main.reason})`
+      : figures['soldOutBuyers']
+        ? 'the hall is sold out'
+        : refusal === undefined
+          ? 'no buyer tried to pay'
+          : `the shop refused them with ${refusal}`;
+  return [`No order was accepted: ${reason}.`];
+}

@@ -1,0 +1,379 @@
+/** One sale in a shop of the lab, from the opening order to the audit. */
+import { loadavg } from 'node:os';
+import { reservationEvents } from '@seatlog/booking';
+import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { CommandError, query, until } from '@seatlog/local-stack';
+import type { Stack } from '@seatlog/ticketing-stack';
+import { abortable, systemSleep } from '@seatlog/runtime';
+import { checkRedis, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
+import { BookingApi } from '@seatlog/shop-client';
+import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
+import { steadyNow } from '../../../engine/generator/steady-clock.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { TurnPlan } from '../../../engine/plan/turn-plan.ts';
+import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from '../../../engine/run-folder/attempt.ts';
+import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
+import { quantileOf } from '../../../engine/statistics/attempt-figures.ts';
+import { loadReaders } from '../../../engine/statistics/load-figures.ts';
+import { median } from '../../../engine/statistics/median.ts';
+import { theoryPerSecond } from '../../../engine/statistics/worker-theory.ts';
+import { setSwitches } from '../shop/api-switches.ts';
+import { type Decisions, PROMPT_MS } from '../outcomes/confirmations.ts';
+import { saleFigures, saleVerdict, withEffect } from '../verdict/sale-verdict.ts';
+import { FaultInjector } from '../faults/fault-injector.ts';
+import { afterReconciliation } from '../verdict/full-audit.ts';
+import type { LoadResult } from '../buyers/generator.ts';
+import { mailFigures } from '../observers/mail-times.ts';
+import { parseMix, profiles } from '../buyers/profiles.ts';
+import { placeOpeningOrder } from '../shop/opening-order.ts';
+import { OrderWatcher } from '../observers/order-watcher.ts';
+import { auditDetails, orderDetails, type SaleDetails } from '../verdict/sale-details.ts';
+import { buyersBeforeFault } from '../faults/sale-faults.ts';
+import { checkAccepted, type DecisionSource, hasKeptUp, type SaleGenerator, SaleLoad, settle } from './sale-load.ts';
+import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
+import { plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
+import { SaleTurns } from './sale-turns.ts';
+import { ShopObserver } from '../observers/shop-observer.ts';
+import { storedDecisions } from '../observers/stored-decisions.ts';
+import { WorkerCounters } from '../observers/worker-counters.ts';
+import { eventIdsOf, type Venue } from '../venue.ts';
+
+const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = ANY($1)';
+const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
+/** The services read the events once a second, and then load the hall of a changed one. */
+const CATALOGUE_MS = 3000;
+/** A search for the pace opens the queue of each date before the first fan comes. */
+const OPEN_QUEUE_MS = 300;
+const SAMPLE_CONNECTIONS = 4;
+const MAX_SESSIONS = 2000;
+/** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
+const CROWD_SESSIONS = 50;
+/** These give way to the orders of a spike. Waiting for their backlog after each turn would take longer than the turns. */
+const BACKGROUND_SERVICES = ['refund-notifier', 'event-statistics', 'console'];
+
+export class SaleTrial implements Trial {
+  readonly #resources = new AsyncDisposableStack();
+  readonly #context: SubjectContext;
+  readonly #settings: Settings;
+  readonly #seed: number;
+  readonly #venue: Venue;
+  readonly #eventIds: readonly string[];
+  readonly #stack: Stack;
+  readonly #shop: SaleShop;
+  readonly #api: BookingApi;
+  readonly #faults: FaultInjector;
+  readonly #workers: WorkerCounters;
+  readonly #observer: ShopObserver;
+  /** Follows a few orders through the API, to see what their buyers see. */
+  readonly #samples: OrderWatcher;
+  readonly #decisions: DecisionSource;
+  readonly #load: SaleLoad;
+  readonly #turns: SaleTurns;
+  readonly #openingOrders = new Journal();
+  #hasRehearsed = false;
+  #measured: readonly [LoadResult, FaultRecord | null] | null = null;
+
+  /** Takes the shop and the generator over, and disposes of them. */
+  constructor(context: SubjectContext, settings: Settings, seed: number, shop: SaleShop, generator: SaleGenerator) {
+    const { stack, venues } = this.#resources.use(shop);
+    this.#eventIds = eventIdsOf(venues.measurement);
+    this.#context = context;
+    this.#settings = settings;
+    this.#seed = seed;
+    this.#venue = venues.measurement;
+    this.#stack = stack;
+    this.#shop = shop;
+    this.#faults = this.#resources.use(new FaultInjector(stack, settings));
+    this.#workers = new WorkerCounters(stack);
+    const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
+    this.#api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
+    this.#samples = this.#resources.use(new OrderWatcher(this.#api));
+    // An experiment measures the CPU time of the brokers, which the requests of the observer would add to.
+    const access = { databaseUrl, brokers: context.plan.load && brokers };
+    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
+    this.#decisions = storedDecisions(databaseUrl, this.#eventIds, this.#observer.databaseClock);
+    this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
+    this.#turns = new SaleTurns(stack.endpoints, settings, this.#load, this.#observer.databaseClock);
+  }
+
+  pids(): ReadonlyMap<string, number> {
+    return new Map([...this.#stack.processes].map(([name, { pid }]) => [name, pid])).set(
+      'generator',
+      this.#load.generator.pid,
+    );
+  }
+
+  offer(rate: number, seconds: number, purpose: 'warm-up' | 'capacity'): Promise<CapacityStep> {
+    return this.#rehearse(purpose === 'warm-up' ? Math.ceil(rate * WARM_UP_SHARE) : rate, seconds);
+  }
+
+  async measure(rate: number, listener: MeasurementListener): Promise<void> {
+    let reported = Promise.resolve();
+    // Starts with the opening order.
+    let stored = 1;
+    // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
+    if (this.#hasRehearsed && this.#settings['work-per-seat'] > 0) await waitUntilIdle(this.#stack.endpoints);
+    const work = { workPerSeatMs: this.#settings['work-per-seat'] };
+    if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
+    else this.#stack.simulate(work);
+    this.#faults.onMessage = (message) => listener.onFault(message);
+    const middle = Promise.withResolvers<void>();
+    const half = buyersBeforeFault(this.#settings, this.#venue.seatIds.length);
+    this.#load.generator.onEvent = (event) => {
+      if (event.type === 'progress') return this.#context.onProgress(event.message);
+      if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
+      if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
+      // Waits for the previous second, so that a slow response does not change their order.
+      const counting = this.#observer.count(STORED_ORDERS, this.#eventIds);
+      const { lag } = this.#observer;
+      reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
+        listener.onSecond({ ...event.point, delivered: (count ?? stored) - stored, lag, isr });
+        stored = count ?? stored;
+      });
+    };
+    const { stopSignal } = this.#context;
+    const saleStartsAt = await this.#postponeSale();
+    const cue = half === undefined ? undefined : abortable(middle.promise, stopSignal);
+    const selling = this.#load.measure(rate, saleStartsAt, this.#stack.endpoints.operatorSecret);
+    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), selling, cue);
+    this.#measured = await Promise.all([
+      selling.finally(middle.resolve),
+      abortable(injecting, stopSignal).catch((error: unknown) => {
+        if (stopSignal?.aborted) return null;
+        throw error;
+      }),
+    ]);
+    await reported;
+  }
+
+  async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
+    if (this.#measured === null) throw new Error('The sale has not been measured');
+    const [load, fault] = this.#measured;
+    // The shop may stay open for its turns, and must be idle between them.
+    await using _observer = this.#observer;
+    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, peakCores, signal);
+    return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
+  }
+
+  async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {
+    this.#load.generator.onEvent = () => undefined;
+    this.#faults.onMessage = () => undefined;
+    if (plan.isOverload) await this.#faults.keepDown(BACKGROUND_SERVICES);
+    return this.#turns.take(plan, this.#context.signal);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#resources.disposeAsync();
+  }
+
+  #rehearse(rate: number, seconds: number): Promise<CapacityStep> {
+    this.#hasRehearsed = true;
+    return this.#load.rehearse(rate, seconds);
+  }
+
+  /** Closes the sale again after the opening order, so that fans can come early. Returns when it opens. */
+  async #postponeSale(): Promise<number | undefined> {
+    if (this.#settings.profile !== 'fans' || this.#load.earlyMs === 0) return undefined;
+    const queuesMs = this.#context.plan.load?.findsPace ? OPEN_QUEUE_MS * this.#eventIds.length : 0;
+    const firstFanAt = Math.max(Date.now() + CATALOGUE_MS + queuesMs, this.#context.plan.load?.startAt ?? 0);
+    const opening = new Date(firstFanAt + this.#load.earlyMs);
+    await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#eventIds, opening]);
+    await systemSleep(CATALOGUE_MS, this.#context.signal);
+    return opening.getTime();
+  }
+
+  #shopSettings(hasLost: boolean): ShopSettings {
+    const { acks, partitions, mode } = this.#settings;
+    return { acks: [acks], acksOfLost: hasLost && mode === 'async' ? [acks] : [], partitions };
+  }
+
+  /**
+   * Ends the simulated work of an experiment whose workers cannot keep up, because their backlog could take minutes.
+   * Such an attempt is saturated, so it has a confirmed rate but no latencies. A load test waits for its backlog.
+   */
+  async #skipBacklog(
+    { counts, seconds }: LoadResult,
+    theory: number | undefined,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const accepted = counts.acked / seconds;
+    if (this.#context.plan.load !== undefined || theory === undefined || theory >= 0.99 * accepted) return false;
+    // Unless the backlog has clearly grown, prompt confirmations after the selling would count for the rate.
+    if (theory > accepted / 2) await systemSleep(PROMPT_MS, signal);
+    this.#stack.simulate({ workPerSeatMs: 0 });
+    return true;
+  }
+
+  /** Waits as long as the workers make progress. After a timeout, the audit reports what is unfinished. */
+  async #waitUntilIdle(signal: AbortSignal): Promise<boolean> {
+    for (;;) {
+      const decided = await this.#decisions.count();
+      if (await waitUntilIdle(this.#stack.endpoints)) return true;
+      if (signal.aborted || (await this.#decisions.count()) === decided) return false;
+    }
+  }
+
+  async #audit(
+    load: LoadResult,
+    fault: FaultRecord | null,
+    peakCores: ReadonlyMap<string, number>,
+    signal: AbortSignal,
+  ): Promise<Measurement> {
+    const { endpoints } = this.#stack;
+    const isOverloaded = await this.#skipBacklog(load, theoryOf(this.#settings, load)?.theoryPerSecond, signal);
+    this.#context.onProgress('waiting until all work is done, then auditing', 'checking');
+    const loadAverage = loadavg()[0] ?? null;
+    const isIdle = await this.#waitUntilIdle(signal);
+    const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), peakCores };
+    await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
+    const seen = [...this.#samples.seen.values()];
+    const seenByBuyerMs = LatencyHistogram.of(
+      seen.flatMap(({ status, at, acceptedAt }) => (status === 'CONFIRMED' ? at - acceptedAt : [])),
+    ).figures();
+    await this.#workers.readWorkers();
+    const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
+    const journal = await this.#load.generator.call('journal');
+    const facts = await collectFacts(endpoints, [...this.#openingOrders.entries, ...journal, ...seen]);
+    const rows = rowTimes(load, observed.decisions);
+    const reconciled =
+      this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;
+    const { verdict, violations, unfinished, lostOrderIds, acceptedAfterLeaving } = saleVerdict(
+      reconciled,
+      this.#settings,
+    );
+    const measurement = this.#load.summarize(load, { ...observed, lostOrderIds });
+    const harm = { failedRequests: loadReaders.failed(measurement), lost: verdict.lost?.found ?? 0 };
+    const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
+    const optionalFigures = Object.entries({
+      lastRowMs: rows.lastAt === null ? undefined : rows.lastAt - load.beganAt,
+      refusalP99Ms: quantileOf(load.ofRefusals, 'p99'),
+      seenByBuyerP50Ms: quantileOf(seenByBuyerMs, 'p50'),
+      faults: fault?.killed.length,
+      ...(this.#context.plan.load?.findsLimit ? {} : theoryOf(this.#settings, load, recordsByPartition)),
+      beforeFaultP50Ms: fault === null ? undefined : latencyBefore(load, fault),
+      acceptedAfterLeaving,
+      staleSeatLocks: checkRedis(facts).length,
+    }).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+    return {
+      ...measurement,
+      check: 'full',
+      counts: { ...load.counts, delivered: storedOrders },
+      latencyMs: { ...measurement.latencyMs, toRow: LatencyHistogram.of(rows.afterResponseMs).summary() },
+      figures: {
+        ...figures,
+        ...measurement.figures,
+        ...mails,
+        ...this.#workers.workerFigures(),
+        ...Object.fromEntries(optionalFigures),
+      },
+      verdict,
+      unfinished,
+      shop: this.#shopSettings(Boolean(verdict.lost?.found)),
+      violations: [
+        ...checkAccepted(measurement),
+        ...violations,
+        ...this.#faults.problems,
+        ...checkProfile(load, this.#settings, this.#venue.seatIds.length - figures.seatsSold),
+      ],
+      saturated: isOverloaded || (fault === null && !hasKeptUp(load, this.#settings)),
+      // A shared shop has more partitions than the sale uses.
+      recordsByPartition: recordsByPartition.slice(
+        0,
+        this.#shop.sharing === 'none' ? undefined : this.#settings.partitions,
+      ),
+      details: {
+        ...orderDetails(journal, this.#eventIds),
+        seats: this.#venue.seatIds.length,
+        wallSeconds: (load.endedAt - load.beganAt) / 1000,
+        startSeconds: Math.max(load.seconds, (load.lastStartAt - load.beganAt) / 1000),
+        drainMs: rows.lastAt === null ? null : Math.max(0, Math.round(rows.lastAt - load.lastStartAt)),
+        refusalMs: load.ofRefusals,
+        seenByBuyerMs,
+        generatorDelayMs: load.generatorDelay,
+        startDelayMs: load.startDelay,
+        confirmedEarly: rows.afterResponseMs.filter((ms) => ms < 0).length,
+        samplesSkipped: this.#samples.orders - seen.length,
+        maxEventLoopP99Ms: { 'booking-api': this.#observer.maxEventLoopP99Ms },
+        loadAverage,
+        isIdle,
+        audit: auditDetails(reconciled, this.#settings),
+      } satisfies SaleDetails,
+      ...(fault === null ? {} : { fault: withEffect(fault, this.#settings, { ...load, ...observed, ...harm }) }),
+    };
+  }
+
+  async open(): Promise<void> {
+    const { venues, sharing } = this.#shop;
+    const settings = this.#settings;
+    const { bookingApiUrl, databaseUrl, brokers } = this.#stack.endpoints;
+    if (sharing === 'none') await checkPartitions(brokers, settings.partitions);
+    if (settings.guards === 'none') await query(databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
+    await Promise.all(
+      Object.values(venues).map(({ event: { eventId }, openingSeatId: seatId }) =>
+        placeOpeningOrder({ bookingApiUrl, eventId, seatId }, this.#openingOrders),
+      ),
+    );
+    for (const eventId of this.#eventIds.slice(1))
+      await until(`${eventId} is on sale`, async () => (await this.#api.seats(eventId)).status === 200, {
+        signal: this.#context.signal,
+      });
+    // Creating sessions would take much of the time of a cell in a shared shop, so buyers reuse them after a second.
+    const ofOneSecond = Math.max(plannedBuyers(settings, 1), FIRST_WARM_UP.rate);
+    const buyers = sharing === 'none' ? plannedBuyers(settings, settings.seconds) : ofOneSecond;
+    const sessions = profiles[settings.profile].queues ? CROWD_SESSIONS : Math.min(MAX_SESSIONS, Math.ceil(buyers));
+    await this.#load.prepare({ bookingApiUrl, venues, sessions, seed: this.#seed });
+    if (settings['warm-up'] > 0 || sharing === 'first') this.#context.onProgress('warming up');
+    if (sharing === 'first') await this.#rehearse(FIRST_WARM_UP.rate, FIRST_WARM_UP.seconds);
+    await this.#shop.applySettings();
+    this.#faults.supervise();
+    if (sharing !== 'none') await this.#workers.readWorkers({ isStart: true });
+  }
+}
+
+/** Refused buyers count, because they wanted to order too. */
+function theoryOf(
+  settings: Settings,
+  { counts, seconds, otherRequests, shoppers }: LoadResult,
+  records?: readonly number[],
+) {
+  if (settings['work-per-seat'] === 0 || settings.mode === 'sync') return undefined;
+  const oneWorkerPerSecond = 1000 / settings['work-per-seat'] / (1 + parseMix(settings.mix).pairs);
+  const offered = (counts.acked + counts.dropped + (shoppers ?? otherRequests).failedBuyers) / seconds;
+  return { theoryPerSecond: theoryPerSecond(settings, offered, oneWorkerPerSecond, records), oneWorkerPerSecond };
+}
+
+function rowTimes({ orders }: LoadResult, decisions: Decisions) {
+  const rows = orders.flatMap(({ orderId, acceptedAt }) =>
+    [decisions.get(orderId)?.rowAt ?? []].flat().map((at) => ({ at, acceptedAt })),
+  );
+  const lastAt = rows.reduce<number | null>((last, { at }) => Math.max(last ?? at, at), null);
+  return { lastAt, afterResponseMs: rows.map(({ at, acceptedAt }) => at - acceptedAt) };
+}
+
+function latencyBefore({ orders, beganAt }: LoadResult, { atMs }: FaultRecord): number | undefined {
+  const times = orders
+    .filter(({ acceptedAt }) => acceptedAt < beganAt + atMs)
+    .map(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt);
+  return times.length === 0 ? undefined : median(times);
+}
+
+function checkProfile({ crowd, counts }: LoadResult, settings: Settings, unsoldSeats: number): readonly string[] {
+  const allowsOne = settings.profile === 'hot-seat' && settings.guards !== 'none' && settings.fault === 'none';
+  const { errorPages = 0, soldOutBuyers = 0 } = crowd ?? {};
+  return [
+    allowsOne && counts.acked > 1 && `${counts.acked} orders were accepted for one seat.`,
+    errorPages > 0 && `${errorPages} buyers got an error or were never served.`,
+    soldOutBuyers > 0 && unsoldSeats > 0 && `Buyers saw "sold out", but ${unsoldSeats} seats are not sold.`,
+  ].filter((problem) => problem !== false);
+}
+
+/** External brokers may already have the topic, with another number of partitions than the settings. */
+async function checkPartitions(brokers: string, expected: number): Promise<void> {
+  await using client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
+  const [topic] = await client.admin().describeTopics([reservationEvents.name]);
+  const found = topic?.partitions.length ?? 0;
+  if (found === expected) return;
+  throw new CommandError(
+    `${reservationEvents.name} has ${found} partitions on these brokers, not ${expected}. Use --partitions ${found}, or delete the topic.`,
+  );
+}

@@ -1,0 +1,300 @@
+/** One sale in a shop that is already running. */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { Journal, type JournalEntry } from '@seatlog/audit';
+import type { LiveVerdict } from '@seatlog/contracts';
+import { systemRandom } from '@seatlog/runtime';
+import { BookingApi } from '@seatlog/shop-client';
+import type { Simulated } from '@seatlog/view-contracts';
+import { steadyNow } from '../../../engine/generator/steady-clock.ts';
+import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
+import { jsonLines } from '../../../engine/run-folder/run-folder.ts';
+import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
+import { causeSentences } from '../../../engine/statistics/cause-sentences.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { judgeSale } from '../causes/bottleneck.ts';
+import type { Decisions } from '../outcomes/confirmations.ts';
+import { addFailures, explain } from '../outcomes/failures.ts';
+import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
+import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
+import { mailFigures } from '../observers/mail-times.ts';
+import { OrderWatcher } from '../observers/order-watcher.ts';
+import {
+  CHECK_CONNECTIONS,
+  checkSeatMaps,
+  countLateOrders,
+  decisionsOf,
+  outsideVerdict,
+  readOrders,
+} from '../verdict/outside-check.ts';
+import { profiles } from '../buyers/profiles.ts';
+import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
+import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
+import { storedDecisions } from '../observers/stored-decisions.ts';
+import type { TallySecond } from '../buyers/tally.ts';
+import { openTestEvents } from '../shop/target-event.ts';
+
+export const ORDERS_FILE = 'orders.jsonl';
+export const JOURNAL_FILE = 'journal.jsonl';
+/** A shop may limit the seats per session. */
+const SEATS_PER_SESSION = 4;
+const MAX_MINUTES_UNTIL_SALE = 30;
+const MIN_LIVE_SECONDS = 3;
+const LIVE_SECONDS = 8;
+
+/** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
+export interface ShopAccess extends ObserverAccess {
+  readonly operatorSecret?: string | undefined;
+  /** Replaces the address of the seat map that the shop gives to browsers. */
+  readonly mapUrl?: string | undefined;
+  readonly stores?: Stores | undefined;
+  /** Whether each second gets a verdict, as the control room shows it. */
+  readonly judgesSeconds?: boolean | undefined;
+  readonly simulated?: (() => Simulated) | undefined;
+  /** By name, if the shop runs on this machine. */
+  readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
+}
+
+interface Round {
+  readonly seed: number;
+  /** From 1. */
+  readonly repeat: number;
+}
+
+export class TargetTrial implements Trial {
+  readonly #context: SubjectContext;
+  readonly #plan: LoadPlan;
+  readonly #target: string;
+  readonly #eventIds: readonly string[];
+  readonly #settings: Settings;
+  readonly #access: ShopAccess;
+  readonly #api: BookingApi;
+  readonly #watcher: OrderWatcher;
+  readonly #observer: ShopObserver;
+  readonly #load: SaleLoad;
+  readonly #round: Round;
+  /** Whether the times of the decisions come from the database. */
+  readonly #readsDecisions: boolean;
+  readonly #orders: AcceptedOrder[] = [];
+  #saleStartsAt: number | undefined;
+  #result: LoadResult | null = null;
+
+  constructor(context: SubjectContext, settings: Settings, round: Round, access: ShopAccess) {
+    const { load } = context.plan;
+    if (load?.target === undefined) throw new Error('The plan has no target');
+    this.#context = context;
+    this.#plan = load;
+    this.#target = load.target;
+    this.#eventIds = load.event?.split(',') ?? [];
+    this.#settings = settings;
+    this.#access = access;
+    this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
+    this.#round = round;
+    // A crowd saturates the shop, so each request of the test itself costs it a part of an order.
+    const isCrowd = settings.crowd === 'on';
+    this.#readsDecisions = isCrowd && access.databaseUrl !== undefined;
+    this.#watcher = new OrderWatcher(this.#api, this.#readsDecisions && !access.judgesSeconds ? 'rough' : 'exact');
+    this.#observer = new ShopObserver(load.target, access, isCrowd);
+    this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
+  }
+
+  pids(): ReadonlyMap<string, number> {
+    return new Map(Object.entries({ ...this.#access.pids?.(), generator: this.#load.generator.pid }));
+  }
+
+  async measure(rate: number, listener: MeasurementListener): Promise<void> {
+    const watcher = this.#watcher;
+    const seconds: TallySecond[] = [];
+    let decided = 0;
+    this.#load.generator.onEvent = (event) => {
+      if (event.type === 'progress') this.#context.onProgress(event.message);
+      else if (event.type === 'orders') {
+        this.#orders.push(...event.orders);
+        for (const order of event.orders) watcher.add(order);
+        this.#appendOrders(event.orders);
+      } else {
+        const delivered = watcher.decisions.size - decided;
+        decided += delivered;
+        seconds.push(event.point);
+        const verdict = this.#access.judgesSeconds ? this.#judge(seconds.slice(-LIVE_SECONDS)) : undefined;
+        const { backlog } = watcher;
+        const { lag } = this.#observer;
+        listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
+      }
+    };
+    this.#result = await this.#load.measure(rate, this.#saleStartsAt);
+  }
+
+  async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
+    const result = this.#result;
+    if (result === null) throw new Error('The sale has not been measured');
+    const { acks, partitions } = this.#observer;
+    const shop = { acks, partitions, acksOfLost: [], simulated: this.#access.simulated?.() };
+    const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, peakCores, signal);
+    const measurement = await this.#load.checkUnlessStopped(result, peakCores, check);
+    if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
+    // These files may be why the check has failed, and a second failure must not lose the figures.
+    if (measurement.checkError !== undefined) await this.#writeFiles(this.#orders).catch(() => undefined);
+    return { shop, ...measurement };
+  }
+
+  async #check(
+    result: LoadResult,
+    shop: ShopSettings,
+    peakCores: ReadonlyMap<string, number>,
+    signal: AbortSignal,
+  ): Promise<Measurement> {
+    const { onProgress } = this.#context;
+    const { settleMs } = this.#plan;
+    const { stores } = this.#access;
+    const watcher = this.#watcher;
+    onProgress(`checking ${this.#orders.length} orders`, 'checking');
+    // A search has waited after each step.
+    if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
+    watcher[Symbol.dispose]();
+    const options = { api: this.#api, settleMs, signal };
+    const stored = await this.#storedDecisions();
+    const watched = this.#orders.map((order) => ({
+      ...order,
+      decidedAt: (stored?.get(order.orderId) ?? watcher.decisions.get(order.orderId))?.at,
+    }));
+    const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
+    const observedUntil = steadyNow();
+    const journal = await this.#writeFiles(orders);
+    const ofOrders = outsideVerdict(orders);
+    const seatMapViolations = await checkSeatMaps(orders, options);
+    const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
+    const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
+    if (stores !== undefined) onProgress('auditing the stores');
+    const sale = { journal, settings: this.#settings, settleMs, signal };
+    const {
+      lostOrderIds,
+      acceptedAfterLeaving: inStores,
+      ...checked
+    } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
+    const acceptedAfterLeaving =
+      inStores ??
+      (result.counts.undecided === 0 ? 0 : await countLateOrders(this.#eventIds, orders, journal, this.#api));
+    const observed = { decisions: decisionsOf(orders), observedUntil, peakCores };
+    const load = this.#load.summarize(result, { ...observed, lostOrderIds, unfinished: checked.unfinished });
+    const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
+    const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
+    const acksOfLost = this.#observer.acksOf(orders.filter(({ orderId }) => lostOrderIds?.has(orderId)));
+    return {
+      ...load,
+      ...checked,
+      shop: { ...shop, acksOfLost },
+      counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
+      figures: { ...load.figures, ...mails, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
+      violations: [...checkAccepted(load), ...checked.violations],
+      saturated: !hasKeptUp(result),
+      details: {
+        beganAt: result.beganAt,
+        seatMapViolations,
+        signs: this.#observer.signs(result.beganAt, result.endedAt),
+      },
+    };
+  }
+
+  async #storedDecisions(): Promise<Decisions | undefined> {
+    if (!this.#readsDecisions) return undefined;
+    const source = storedDecisions(this.#access.databaseUrl ?? '', this.#eventIds, this.#observer.databaseClock);
+    return Promise.resolve(source.read(this.#orders)).catch(() => undefined);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#watcher[Symbol.dispose]();
+    await Promise.all([this.#load[Symbol.asyncDispose](), this.#observer[Symbol.asyncDispose](), this.#api.destroy()]);
+  }
+
+  /** The verdict on the latest seconds. It includes the earlier orders that still waited in them. */
+  #judge(seconds: readonly TallySecond[]): LiveVerdict | undefined {
+    const now = steadyNow();
+    const sellingMs = 1000 * seconds.length;
+    const { decisions } = this.#watcher;
+    const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > now - sellingMs);
+    const failures = addFailures(
+      seconds.flatMap((second) =>
+        Object.entries(second.failures ?? {}).map(([reason, count]) => ({
+          reason,
+          count,
+          explanation: explain(reason),
+        })),
+      ),
+    );
+    if (seconds.length < MIN_LIVE_SECONDS || orders.length + failures.length === 0) return undefined;
+    const offered = sum(seconds.map((second) => second.offered));
+    // Buyers who still wait for their response want to order too.
+    const failed = Math.max(0, offered - sum(seconds.map(({ acked }) => acked)));
+    const { bottleneck, stages } = judgeSale({
+      ...this.#observer.signs(now - sellingMs, now),
+      ...{ beganAt: now - sellingMs, sellingMs, observedUntil: now, orders, decisions, failures },
+      seconds: seconds.length,
+      buyers: { offered, failed, soldOut: 0, queued: 0 },
+      ...{ notConfirmed: 0, generatorDelayP99Ms: 0, peakCores: new Map(), hasFlags: false },
+    });
+    const isBehind = bottleneck.isBehind === true;
+    return { stages, isBehind, text: causeSentences(bottleneck, isBehind || failures.length > 0) };
+  }
+
+  async open(): Promise<void> {
+    const { seed, repeat } = this.#round;
+    const [eventId = ''] = this.#eventIds;
+    const { shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
+    const { profile, seats, rate, seconds } = this.#settings;
+    const { free, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
+    if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
+    if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
+      throw new Error(
+        `The sale of ${eventId} opens in more than ${MAX_MINUTES_UNTIL_SALE} minutes. Give it an earlier saleStartsAt.`,
+      );
+    const { seats: wanted, choice, queues, shops } = profiles[profile];
+    const onSale = free.slice(0, seats || wanted);
+    // By the id, because shards may see different seats as free. Buyers who should compete get the same seats.
+    const isOwn = (seatId: string): boolean => crc32(seatId) % shard.count === shard.index - 1;
+    const seatIds = onSale.length === 1 || choice === 'zipf' ? onSale : onSale.filter(isOwn);
+    const buyers = findsLimit ? Infinity : Math.ceil((Number(rate) * seconds) / shard.count);
+    const venue = { event: { eventId }, seatIds };
+    writeFileSync(this.#file(ORDERS_FILE), '', { mode: 0o600 });
+    await this.#load.prepare(
+      {
+        bookingApiUrl: this.#target,
+        mapUrl: this.#access.mapUrl,
+        venues: { 'warm-up': venue, measurement: venue },
+        sessions: queues ? 0 : Math.min(buyers, Math.ceil(free.length / SEATS_PER_SESSION / shard.count)),
+        seed: seed + shard.index - 1,
+        operatorSecret: this.#access.operatorSecret,
+        buyerPrefix: `load-${systemRandom.uint32().toString(36)}`,
+        reportsOrders: true,
+      },
+      { sales: this.#context.plan.rounds - repeat + 1, freeSeats: (shops ? free : onSale).length },
+    );
+  }
+
+  #appendOrders(orders: readonly AcceptedOrder[]): void {
+    try {
+      appendFileSync(this.#file(ORDERS_FILE), jsonLines(orders), { mode: 0o600 });
+    } catch {
+      // The sale goes on. The check writes the whole file again, and reports it if that fails too.
+    }
+  }
+
+  async #writeFiles(orders: readonly AcceptedOrder[]): Promise<readonly JournalEntry[]> {
+    writeFileSync(this.#file(ORDERS_FILE), jsonLines(orders));
+    // Read first, because only `close` notices that the file cannot be opened.
+    const entries = await this.#load.generator.call('journal');
+    const journal = new Journal(this.#file(JOURNAL_FILE));
+    for (const entry of entries) journal.write(entry);
+    await journal.close();
+    return journal.entries;
+  }
+
+  /** Later repeats write `orders-2.jsonl` and so on. */
+  #file(name: string): string {
+    const { repeat } = this.#round;
+    return join(this.#context.runDirectory, repeat === 1 ? name : name.replace('.', `-${repeat}.`));
+  }
+}

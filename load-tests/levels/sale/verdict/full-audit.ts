@@ -1,0 +1,67 @@
+/** Audits a sale in PostgreSQL, Redis and the log. */
+import { type AuditFacts, checkRedis, collectLocks, collectWhenIdle, type JournalEntry } from '@seatlog/audit';
+import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
+import { errorMessage, systemSleep } from '@seatlog/runtime';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import { type Checked, saleVerdict } from './sale-verdict.ts';
+
+/** The booking API reconciles the seat lock with the database every 30 s. */
+const RECONCILIATION_TIMEOUT_MS = 60_000;
+const LOCK_POLL_INTERVAL_MS = 2000;
+const SHORT_WAIT_MS = 3000;
+
+/** The stores of a shop that the lab has not started. */
+export interface Stores {
+  readonly endpoints: ServiceEndpoints;
+  /** Runs the audit while no other simulated buyer orders. */
+  readonly quietly?: <Result>(audit: () => Promise<Result>) => Promise<Result>;
+}
+
+/** A reconciliation that overlaps a cancellation can leave the seat sold in Redis. The next one must free it. */
+export async function afterReconciliation(
+  facts: AuditFacts,
+  redisUrl: string,
+  signal: AbortSignal,
+): Promise<AuditFacts> {
+  const deadline = performance.now() + RECONCILIATION_TIMEOUT_MS;
+  let current = facts;
+  while (checkRedis(current).length > 0 && performance.now() < deadline) {
+    await systemSleep(LOCK_POLL_INTERVAL_MS, signal);
+    current = { ...facts, locks: await collectLocks(redisUrl, facts.database.seatIds) };
+  }
+  return current;
+}
+
+/**
+ * Adds the audit to the check from outside. The audit sees the log, so it says whether the orders that were not
+ * confirmed are lost or waiting. Stores that cannot be read fail the check, but do not hide the result from outside.
+ */
+export async function withFullAudit(
+  outside: Checked,
+  { endpoints, quietly = (audit) => audit() }: Stores,
+  sale: { journal: readonly JournalEntry[]; settings: Settings; settleMs: number; signal: AbortSignal },
+): Promise<Checked> {
+  const { journal, settings, settleMs, signal } = sale;
+  const notConfirmed = outside.unfinished?.notConfirmed ?? 0;
+  try {
+    const facts = await quietly(async () => {
+      // The check from outside has already waited for the orders that are not confirmed.
+      const waitMs = notConfirmed > 0 ? Math.min(settleMs, SHORT_WAIT_MS) : settleMs;
+      const { facts: collected, isIdle } = await collectWhenIdle(endpoints, journal, waitMs);
+      return isIdle ? afterReconciliation(collected, endpoints.redisUrl, signal) : collected;
+    });
+    const audited = saleVerdict(facts, settings);
+    const { lost, oversold } = outside.verdict;
+    if (lost !== undefined && lost.examined > notConfirmed && (audited.verdict.lost?.found ?? 0) >= lost.examined)
+      throw new Error('they contain none of the orders, so they belong to another shop');
+    // Stores can hide from an audit what buyers were shown.
+    const seen = oversold && (oversold.found ?? 0) > (audited.verdict.oversold?.found ?? 0) ? { oversold } : {};
+    // The sentence about the orders that were not confirmed is the first.
+    const violations = [...outside.violations.slice(notConfirmed > 0 ? 1 : 0), ...audited.violations];
+    return { ...audited, verdict: { ...audited.verdict, ...seen }, violations };
+  } catch (error) {
+    signal.throwIfAborted();
+    const problem = `The stores cannot be audited: ${errorMessage(error)}. Use --check outside to leave them out.`;
+    return { ...outside, violations: [...outside.violations, problem] };
+  }
+}

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { defaultSettings, type Settings } from '../../../engine/plan/settings.ts';
+import { factsOf } from '@seatlog/audit/testing';
+import { saleVerdict } from './sale-verdict.ts';
+
+const sound = factsOf({
+  seatCount: 2,
+  actions: [{ type: 'buy', buyer: 1, seats: [1, 2], ignoresLocks: false, repeated: false }],
+  turns: [0],
+});
+const withoutEvents = { ...sound, log: { ...sound.log, reservationEvents: [] } };
+
+describe('the verdict of a sale', () => {
+  it('counts an order once that is missing in both the log and the database', () => {
+    const facts = { ...withoutEvents, locks: [], database: { ...sound.database, orders: [], reservations: [] } };
+    expect(saleVerdict(facts, defaultSettings).verdict.lost).toMatchObject({ found: 1, examined: 1, expected: 'none' });
+  });
+
+  const withoutRows = { ...sound, locks: [], database: { ...sound.database, orders: [], reservations: [] } };
+  const readUpTo = (nextOffset: number) => ({
+    ...withoutRows,
+    lags: sound.log.reservationEvents.map(({ partition }) => {
+      return { group: 'db-writer', topic: 'reservation-events', partition, lag: nextOffset === 0 ? 1 : 0, nextOffset };
+    }),
+  });
+
+  it('L3 calls an order waiting, and not lost, if it is in the log and no worker has read it', () => {
+    expect(saleVerdict(readUpTo(0), defaultSettings)).toMatchObject({
+      verdict: { lost: { found: 0 } },
+      unfinished: { waiting: 1 },
+      violations: ['1 order is in the log and still waiting for a worker.'],
+    });
+  });
+
+  it('fails if a worker has read an order without storing it, but does not call it lost', () => {
+    expect(saleVerdict(readUpTo(9), defaultSettings)).toMatchObject({
+      verdict: { lost: { found: 0 } },
+      unfinished: { waiting: 0 },
+      violations: expect.arrayContaining([expect.stringContaining('the database has no row')]),
+    });
+  });
+
+  it('reports the other rules of the audit as violations', () => {
+    expect(saleVerdict(sound, defaultSettings).violations).toEqual([]);
+    expect(saleVerdict({ ...sound, locks: [] }, defaultSettings).violations).toEqual([
+      expect.stringMatching(/^redis-differs: .*, and 1 more$/),
+    ]);
+  });
+
+  it('expects no events with mode=sync', () => {
+    expect(saleVerdict(withoutEvents, { ...defaultSettings, mode: 'sync' })).toMatchObject({
+      verdict: { lost: { found: 0 } },
+      violations: [],
+    });
+    expect(saleVerdict(withoutEvents, defaultSettings).verdict.lost?.found).toBe(1);
+  });
+
+  it.each<[Settings['acks'], string, string]>([
+    ['all', 'kill-leader', 'none'],
+    ['1', 'kill-worker', 'none'],
+    ['1', 'slow-followers+kill-leader', 'possible'],
+    ['0', 'kill:broker-1', 'possible'],
+  ])('with acks=%s and %s expects as loss: %s', (acks, fault, expected) => {
+    expect(saleVerdict(sound, { ...defaultSettings, acks, fault }).verdict.lost?.expected).toBe(expected);
+  });
+});

@@ -1,0 +1,198 @@
+/** Turns the audit of a sale into a verdict. Pure. */
+import { isLive } from '@seatlog/booking';
+import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type { FaultRecord, Measurement } from '../../../engine/run-folder/attempt.ts';
+import { median } from '../../../engine/statistics/median.ts';
+import { expectedOutcome } from '../../checks/expected-outcome.ts';
+import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../../engine/verdict.ts';
+import type { NamedFault } from '../../faults/index.ts';
+import type { Decisions, OrderTimes } from '../outcomes/confirmations.ts';
+import { lateOrdersInStores } from '../outcomes/late-orders.ts';
+import { saleFaults, victimOf } from '../faults/sale-faults.ts';
+import type { Venue } from '../venue.ts';
+
+/** The result of a check of a sale. */
+export interface Checked extends Pick<Measurement, 'verdict' | 'violations' | 'check' | 'unfinished'> {
+  readonly lostOrderIds?: ReadonlySet<string> | undefined;
+  /** Orders that the shop accepted although their buyers got no response. */
+  readonly acceptedAfterLeaving?: number | undefined;
+}
+
+type Damage = Exclude<VerdictName, 'undecided'>;
+
+const damageRules: Readonly<Record<Damage, readonly Rule[]>> = {
+  lost: ['accepted-lost', 'accepted-not-in-log', 'cancellation-lost'],
+  duplicated: ['row-duplicated', 'refund-duplicated', 'key-with-two-orders'],
+  reordered: ['order-swapped', 'epoch-not-rising'],
+  oversold: ['double-sold'],
+};
+
+/** These rules report work that is not done yet, so they say nothing while orders wait for a worker. */
+const rulesOfIdleShop: readonly Rule[] = [
+  'order-waiting',
+  'order-unfinished',
+  'lag',
+  'outbox-not-empty',
+  'refund-missing',
+  'refund-notice-missing',
+  'payment-unaccounted',
+  'money-differs',
+  'authorization-open',
+  'redis-differs',
+];
+
+const faultsOfBrokers = (settings: Settings): NamedFault[] =>
+  saleFaults(settings)
+    .filter((fault) => victimOf(fault) === 'broker')
+    .map((each) => (each.type === 'broker' ? each.fault : { type: 'kill-leader', amount: 0 }));
+
+export const expectedLoss = (settings: Settings): Expectation =>
+  settings.mode === 'async' ? expectedOutcome(settings, faultsOfBrokers(settings)).lost : 'none';
+
+function expectations(settings: Settings): Readonly<Record<Damage, Expectation>> {
+  const faults = faultsOfBrokers(settings);
+  const splitsSeats = settings.key === 'user' || faults.some(({ type }) => type === 'add-partitions');
+  return {
+    // Never certain, because the event may be sold out before the fault.
+    lost: expectedLoss(settings) === 'none' ? 'none' : 'possible',
+    duplicated: 'none',
+    reordered: splitsSeats || (settings.acks !== 'all' && faults.length > 0) ? 'possible' : 'none',
+    oversold: settings.guards !== 'none' ? 'none' : settings.profile === 'hot-seat' ? 'certain' : 'possible',
+  };
+}
+
+/** With mode=sync, no order is meant to be in the log. */
+export const rulesOfLog: readonly Rule[] = ['accepted-not-in-log', 'row-without-event'];
+
+/** Returns the rules that do not apply to a sale with these settings. */
+function suspendedRules({ mode, guards }: Settings, lost: Expectation): readonly Rule[] {
+  const rules: Rule[] = [];
+  if (mode === 'sync') rules.push(...rulesOfLog);
+  if (guards !== 'all') rules.push('redis-differs');
+  // The ledger of the simulated payment provider is a topic, so it loses records as well.
+  if (lost !== 'none') rules.push('payment-unaccounted');
+  return rules;
+}
+
+/** An order is lost if it was accepted and the log does not have it. With mode=sync, the database takes the log's place. */
+export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
+  const expected = expectations(settings);
+  const { violations } = audit(facts);
+  const waiting = new Set(violations.flatMap(({ rule, ids }) => (rule === 'order-waiting' ? (ids[0] ?? []) : [])));
+  const suspended = [...suspendedRules(settings, expected.lost), ...(waiting.size > 0 ? rulesOfIdleShop : [])];
+  const found = violations.filter(({ rule }) => !suspended.includes(rule));
+  const lacksOnlyRow = lacksOnlyRowIn(facts);
+  const isDamage = (one: Violation, damage: Damage): boolean =>
+    damageRules[damage].includes(one.rule) && !lacksOnlyRow(one);
+  const outcomes = (facts.journal ?? []).flatMap((entry) => (entry.request === 'reserve' ? entry.outcome : []));
+  const acceptedAfterLeaving = lateOrdersInStores(facts).size;
+  const examined = outcomes.filter(({ type }) => type === 'accepted').length + acceptedAfterLeaving;
+  const outcomeOf = (damage: Damage): Outcome => {
+    const own = found.filter((one) => isDamage(one, damage));
+    // The first id is the order or the seat, which several rules may report.
+    const count = new Set(own.map(({ ids }) => ids[0])).size;
+    return {
+      found: count,
+      examined,
+      expected: expected[damage],
+      examples: own.slice(0, MAX_EXAMPLES).map(({ message }) => message),
+    };
+  };
+  const reasons = outcomes.flatMap((outcome) => (outcome.type === 'unknown' ? outcome.reason : []));
+  const examples = [...new Set(reasons)].slice(0, MAX_EXAMPLES);
+  const damages = Object.keys(damageRules) as Damage[];
+  const others = found.filter((one) => !damages.some((damage) => isDamage(one, damage)));
+  const lostOrderIds = new Set(found.flatMap((one) => (isDamage(one, 'lost') ? (one.ids[0] ?? []) : [])));
+  return {
+    check: 'full',
+    lostOrderIds,
+    acceptedAfterLeaving,
+    unfinished: { waiting: waiting.size, notConfirmed: 0 },
+    verdict: {
+      lost: outcomeOf('lost'),
+      duplicated: outcomeOf('duplicated'),
+      reordered: outcomeOf('reordered'),
+      oversold: outcomeOf('oversold'),
+      undecided: { found: reasons.length, examined: outcomes.length, expected: 'possible', examples },
+    },
+    violations: [...(waiting.size > 0 ? [waitingSentence(waiting.size)] : []), ...otherViolations(others)],
+  };
+}
+
+function waitingSentence(count: number): string {
+  return `${count} ${count === 1 ? 'order is' : 'orders are'} in the log and still waiting for a worker.`;
+}
+
+/** A worker has read such an order without storing it. That fails the audit, but the log can restore the order. */
+function lacksOnlyRowIn({ log }: AuditFacts): (violation: Violation) => boolean {
+  const logged = new Set(log.reservationEvents.flatMap(({ value }) => [value.orderId, value.reservationId]));
+  return ({ rule, ids }) => rule === 'accepted-lost' && ids.every((id) => logged.has(id));
+}
+
+function otherViolations(found: readonly Violation[]): readonly string[] {
+  return [...Map.groupBy(found, ({ rule }) => rule)].map(
+    ([rule, [first, ...others]]) =>
+      `${rule}: ${first?.message}${others.length > 0 ? `, and ${others.length} more` : ''}`,
+  );
+}
+
+/** Counts only what belongs to the seats of the measurement. */
+export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
+  const seatIds = new Set(venue.seatIds);
+  const isOwn = ({ seatId }: { readonly seatId: string }): boolean => seatIds.has(seatId);
+  const orders = database.orders.filter(({ seats }) => seats.some(isOwn));
+  const rows = database.reservations.filter(isOwn);
+  const ended = new Set(rows.filter((row) => !isLive(row)).map(({ reservationId }) => reservationId));
+  const events = log.reservationEvents.filter(({ value }) => isOwn(value));
+  const byPartition = Map.groupBy(events, ({ partition }) => partition);
+  const bySeat = [...Map.groupBy(events, ({ value }) => value.seatId).values()];
+  const messages = log.refundEvents.filter(({ value }) => isOwn(value));
+  return {
+    storedOrders: orders.length,
+    recordsByPartition: Array.from(
+      { length: log.firstOffsets.size },
+      (_, index) => byPartition.get(index)?.length ?? 0,
+    ),
+    figures: {
+      seatsSold: new Set(rows.filter(isLive).map(({ seatId }) => seatId)).size,
+      lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
+      seatsInSeveralPartitions: bySeat.filter((own) => new Set(own.map(({ partition }) => partition)).size > 1).length,
+      refundsDue: ended.size,
+      refundMessages: messages.length,
+      repeatedMessages: messages.length - new Set(messages.map(({ value }) => value.refundId)).size,
+      refundsPaid: database.refunds.filter(({ reservationId }) => ended.has(reservationId)).length,
+    },
+  };
+}
+
+/** No order waits for these, so only the audit can show their damage. */
+const UNNOTICED = /^(outbox-relay|refund-notifier|seat-projector|console|add-partitions|stop-leader|kill-controller)$/;
+
+interface Sale {
+  readonly beganAt: number;
+  readonly orders: readonly OrderTimes[];
+  readonly decisions: Decisions;
+  readonly failedRequests: number;
+  readonly lost: number;
+}
+
+/** A fault that has not put the sale to the test must not count as survived. */
+export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): FaultRecord {
+  const timeOf = ({ orderId, orderedAt }: OrderTimes): number =>
+    (sale.decisions.get(orderId)?.at ?? Infinity) - orderedAt;
+  const isBefore = (order: OrderTimes): boolean => order.orderedAt + timeOf(order) < sale.beganAt + fault.atMs;
+  const before = sale.orders.filter(isBefore).map(timeOf);
+  const after = sale.orders.filter((order) => !isBefore(order)).map(timeOf);
+  const slowestBefore = before.reduce((max, ms) => Math.max(max, ms), 0);
+  const hasSlowed = after.some((ms) => ms > slowestBefore + 250) || median(after) > 1.25 * median(before) + 10;
+  const needsNoDelay = saleFaults(settings).some((one) =>
+    UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
+  );
+  const wasNoticed = sale.failedRequests > 0 || hasSlowed || (needsNoDelay && after.length > 0);
+  if (sale.lost > 0 || fault.noEffect !== undefined) return fault;
+  if (!wasNoticed) return { ...fault, noEffect: 'no order failed or became slower' };
+  return expectedLoss(settings) === 'certain'
+    ? { ...fault, noEffect: `it should lose orders with acks=${settings.acks}, and lost none` }
+    : fault;
+}
