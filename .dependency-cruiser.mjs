@@ -21,7 +21,7 @@ const labLayers = {
   engine: [],
   levels: ['engine', 'deprecated'],
   report: ['engine'],
-  planner: ['engine', 'levels', 'lab'],
+  'capacity-planner': ['engine', 'levels', 'lab'],
   server: ['engine', 'levels', 'report', 'lab'],
 };
 

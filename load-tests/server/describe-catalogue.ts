@@ -1,4 +1,4 @@
-import { experiments as replays } from '../levels/replay/index.ts';
+import { experiments as replays } from '../levels/scenarios/index.ts';
 import type { LabCatalogue, LabExperiment, LabSetting } from '@seatlog/view-contracts';
 import { type ExperimentFile, listExperiments } from '../engine/plan/experiments.ts';
 import { parseMatrix } from '../engine/plan/matrix.ts';

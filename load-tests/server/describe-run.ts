@@ -2,7 +2,7 @@ import type { LabCell, LabFigure, LabPlan, LabResults, LabRun } from '@seatlog/v
 import type { Plan } from '../engine/plan/plan.ts';
 import type { LabEvent } from '../engine/run-folder/events.ts';
 import type { RunFolder, RunState } from '../engine/run-folder/run-folder.ts';
-import { experiments, type Replay } from '../levels/replay/index.ts';
+import { experiments, type Replay } from '../levels/scenarios/index.ts';
 import type { Comparison } from '../report/compare-runs.ts';
 import {
   capitalize,

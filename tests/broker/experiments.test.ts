@@ -17,7 +17,7 @@ import {
   stoppedFollower,
   textReporter,
   tooSlow,
-} from '@seatlog/load-tests/levels/replay';
+} from '@seatlog/load-tests/levels/scenarios';
 import { longUnless } from '../long-run.ts';
 
 const PACE = paceOf(0.4);

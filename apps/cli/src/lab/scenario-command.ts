@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { commandLine, parseMatrix, planRun, unknownName } from '@seatlog/load-tests';
-import { experiments, isExperimentName, type Replay } from '@seatlog/load-tests/levels/replay';
+import { experiments, isExperimentName, type Replay } from '@seatlog/load-tests/levels/scenarios';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { runScript } from './run-script.ts';

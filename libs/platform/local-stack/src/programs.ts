@@ -10,7 +10,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   'lab-producers': 'load-tests/levels/broker/generator-main.ts',
   'lab-consumers': 'load-tests/levels/broker/consumers-main.ts',
   'lab-buyers': 'load-tests/levels/sale/buyers/generator-main.ts',
-  'faulty-writer': 'load-tests/levels/derived/faulty-writer.ts',
+  'faulty-writer': 'load-tests/levels/derived-topics/faulty-writer.ts',
   'skip-checksums': 'load-tests/levels/storage/skip-checksums.ts',
 };
 

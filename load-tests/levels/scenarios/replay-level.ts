@@ -1,4 +1,4 @@
-/** Runs the scripts in `experiments/` as attempts. A finding that does not hold is a violation. */
+/** Runs the scenarios in `scripts/` as attempts. A finding that does not hold is a violation. */
 import { CommandError } from '@seatlog/local-stack';
 import { type Experiment, experiments, isExperimentName, LabHarness, paceOf, textReporter } from './index.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';

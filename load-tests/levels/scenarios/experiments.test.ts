@@ -1,10 +1,10 @@
 // Verdicts on artificial observations: those of the original experiments pass, and each deviation fails.
 import { describe, expect, it } from 'vitest';
 import { type Finding, paceOf } from './experiment.ts';
-import { type LostAcks1, lostAcks1 } from './experiments/lost-acks1.ts';
-import { type MinIsr, minIsr } from './experiments/min-isr.ts';
-import { type StoppedFollower, stoppedFollower } from './experiments/stopped-follower.ts';
-import { type TooSlow, tooSlow } from './experiments/too-slow.ts';
+import { type LostAcks1, lostAcks1 } from './scripts/lost-acks1.ts';
+import { type MinIsr, minIsr } from './scripts/min-isr.ts';
+import { type StoppedFollower, stoppedFollower } from './scripts/stopped-follower.ts';
+import { type TooSlow, tooSlow } from './scripts/too-slow.ts';
 import { numbered } from './lab-harness.ts';
 import type { PartitionView } from './partition-view.ts';
 

@@ -1,9 +1,9 @@
 /** Replication experiments. Each runs on a temporary cluster, reports its steps and returns a verdict. */
-import { lostAcks1 } from './experiments/lost-acks1.ts';
-import { minIsr } from './experiments/min-isr.ts';
-import { parkedFetch } from './experiments/parked-fetch.ts';
-import { stoppedFollower } from './experiments/stopped-follower.ts';
-import { tooSlow } from './experiments/too-slow.ts';
+import { lostAcks1 } from './scripts/lost-acks1.ts';
+import { minIsr } from './scripts/min-isr.ts';
+import { parkedFetch } from './scripts/parked-fetch.ts';
+import { stoppedFollower } from './scripts/stopped-follower.ts';
+import { tooSlow } from './scripts/too-slow.ts';
 
 export { dumpLog } from './files-on-disk.ts';
 export { type Experiment, type Finding, paceOf, type Replay } from './experiment.ts';
