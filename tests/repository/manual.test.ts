@@ -18,6 +18,10 @@ const matches = (text: string, pattern: RegExp) => Array.from(text.matchAll(patt
 const withoutBlocks = (text: string) => text.replaceAll(/^ *```.*?^ *```/gms, '');
 const linksIn = (text: string) => matches(withoutBlocks(text), /\]\((?!\w+:)([^)\s]+)\)/g);
 
+/** A page as other files name it, by its path from the root. Without an anchor, `README.md` can be that of any folder. */
+const PAGE =
+  /(?<![\w-]\/|[\w-])((?:(?:apps|docs|examples|infra|libs|load-tests|tests)\/[\w/-]+|ARCHITECTURE|CONTRIBUTING|CHANGELOG|README(?=\.md#))\.md(?:#[\w-]+)?)/g;
+
 /** As GitHub derives them from the headings. */
 function anchorsIn(text: string): string[] {
   return matches(withoutBlocks(text), /^#+ (.*)$/gm).map((heading) =>
@@ -72,6 +76,11 @@ describe('links', () => {
     expect(links.map((link) => leadsSomewhere(link, 'README.md'))).toEqual([true, false, false]);
   });
 
+  it('are found in plain text', () => {
+    const named = ['docs/a.md#b', 'tests/a.md', 'libs/a/b/README.md#c', 'README.md#a', 'ARCHITECTURE.md'];
+    expect(matches(`See ${named.join(', ')}. Writes report.md and own/README.md.`, PAGE)).toEqual(named);
+  });
+
   it('work in every page', () => {
     const broken = pages.flatMap((page) =>
       linksIn(read(page))
@@ -82,9 +91,10 @@ describe('links', () => {
   });
 
   it('work in messages, comments, alerts and web pages', () => {
-    const PAGE = /(?<![\w-]\/|[\w-])((?:(?:docs|infra)\/[\w/-]+|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md(?:#[\w-]+)?)/g;
     const broken = files
       .filter((file) => !/\.(md|png|zst|log|index|timeindex)$/.test(file))
+      // This file has broken links as examples.
+      .filter((file) => join(repositoryRoot, file) !== import.meta.filename)
       .flatMap((file) =>
         matches(read(file), PAGE)
           .filter((link) => !leadsSomewhere(link, 'README.md'))
