@@ -6,8 +6,8 @@ import { repositoryRoot } from '@seatlog/local-stack';
 import { execute } from './commands.ts';
 import type { Results } from './measurements.ts';
 
-/** A change of the manual, such as new figures, does not make another version. */
-const CODE = '-- :!docs :!*.md';
+/** A change of the manual, such as new figures or a kept run, does not make another version. */
+const CODE = '-- :!docs :!*.md :!load-tests/experiments/*/*';
 const version = hash('sha1', execute(`git ls-files --stage ${CODE}`) + execute(`git diff ${CODE}`));
 const file = path.join(repositoryRoot, '.cache', 'figures', `${version}.json`);
 

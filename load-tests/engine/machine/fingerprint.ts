@@ -14,7 +14,7 @@ export interface Fingerprint {
 }
 
 export function fingerprint(): Fingerprint {
-  const status = git('status', '--porcelain', '--', ':!docs', ':!*.md');
+  const status = git('status', '--porcelain', '--', ':!docs', ':!*.md', ':!load-tests/experiments/*/*');
   return {
     commit: git('rev-parse', 'HEAD'),
     changed: status === null ? null : status !== '',

@@ -16,8 +16,10 @@ it('finds the bundles only as long as no source has changed', () => {
     return currentBundles(root.path) !== null;
   };
   write('libs/a/src/a.ts');
+  write('load-tests/index.ts');
   expect(currentBundles(root.path)).toBeNull();
-  for (const file of ['libs/a/src/a.test.ts', 'libs/a/README.md']) expect(survives(() => write(file))).toBe(true);
+  for (const file of ['libs/a/src/a.test.ts', 'libs/a/README.de.md', 'load-tests/experiments/a/report.html'])
+    expect(survives(() => write(file))).toBe(true);
   for (const file of ['libs/a/src/a.ts', 'apps/b/src/new.ts', 'package-lock.json'])
     expect(survives(() => write(file, 'changed'))).toBe(false);
   expect(survives(() => write('apps/b/dist/main.js'))).toBe(true);

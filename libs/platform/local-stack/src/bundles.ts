@@ -11,6 +11,8 @@ import { repositoryRoot } from './repository.ts';
 /** What the apps and the bundles are built from. */
 const INPUTS = ['apps', 'libs', 'load-tests', 'scripts', 'package.json', 'package-lock.json', 'tsconfig.base.json'];
 const IGNORED = /^(node_modules|dist|results|\..*|.*\.(md|test\.tsx?))$/;
+/** No bundle contains the experiments, and the lab writes its kept runs and their reports there. */
+const EXPERIMENTS = 'load-tests/experiments';
 /** A demo that is running may still load parts of an older bundle. */
 const KEPT_BUNDLES = 5;
 
@@ -20,6 +22,7 @@ const parentOf = (root: string): string => join(root, '.cache', 'bundles');
 export function bundleFolder(root = repositoryRoot): string {
   const hash = createHash('sha256');
   const add = (path: string): void => {
+    if (path === EXPERIMENTS) return;
     const stats = statSync(join(root, path), { throwIfNoEntry: false });
     if (stats?.isDirectory() === true) {
       for (const name of readdirSync(join(root, path)).toSorted()) if (!IGNORED.test(name)) add(`${path}/${name}`);
