@@ -9,8 +9,8 @@ import { createClient } from '@seatlog/kafka-client';
 import { defaultSettings, LoadWindow, ProduceWorkload, type Settings } from '@seatlog/load-tests';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { startChild } from './broker/child.ts';
-import { compare, type ComparisonResult, formatComparison } from './comparison.ts';
-import { printReport } from './report.ts';
+import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
+import { printReport } from './runner/report.ts';
 
 const DEFAULT_ROUNDS = 7;
 const IN_FLIGHT = 1000;

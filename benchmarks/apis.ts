@@ -12,13 +12,13 @@ import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object
 import { repositoryRoot } from '@seatlog/local-stack';
 import { parseInteger, parseList } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { percent, printReport, table, times } from './report.ts';
-import { medians } from './rounds.ts';
+import { percent, printReport, table, times } from './runner/report.ts';
+import { medians } from './runner/rounds.ts';
 import { setCpuQuota } from './sale/cpu-quota.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
 import { startSale } from './sale/sale.ts';
 import type { ShopMethods } from './sale/shop-main.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 /** Each API gets this rate for `--seconds` before its quota applies, because V8's compilers would use up a small one. */
 const WARM_UP_RATE = 1000;

@@ -22,7 +22,7 @@ import { createClient } from '@seatlog/kafka-client';
 import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { query, startApp, until, wipeDataDirectory } from '@seatlog/local-stack';
 import { parseInteger } from '@seatlog/runtime';
-import { median, percent, printReport, table, thousands, times } from './report.ts';
+import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
 import { type Sale, startSale } from './sale/sale.ts';
 
 const MS_PER_ROW = [20, 100, 2000];

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { compareFetch, type FetchResult } from './broker/fetch-comparison.ts';
 import { compareProduce, type ProduceResult } from './broker/produce-comparison.ts';
-import { percent, printReport, table, thousands, times } from './report.ts';
+import { percent, printReport, table, thousands, times } from './runner/report.ts';
 import { formatReport as formatClients, run as compareClients, type SdkReport } from './sdk.ts';
 
 export interface BrokerReport {

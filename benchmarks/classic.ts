@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { until } from '@seatlog/local-stack';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { ClassicClient } from './classic/classic-client.ts';
-import { median, printReport, table, thousands } from './report.ts';
+import { median, printReport, table, thousands } from './runner/report.ts';
 
 const DEFAULT_ROUNDS = 9;
 const VALUES = Array.from({ length: 1000 }, () => Buffer.alloc(100, 'seat'));

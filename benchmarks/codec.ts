@@ -8,9 +8,9 @@
 import { decodeComparison, encodeComparison } from './codec/batches.ts';
 import { checksumComparison } from './codec/checksums.ts';
 import { validationComparison } from './codec/validation.ts';
-import { compare, type Comparison, type ComparisonResult, formatComparison } from './comparison.ts';
+import { compare, type Comparison, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { codecOutput } from './deprecated.ts';
-import { printReport } from './report.ts';
+import { printReport } from './runner/report.ts';
 
 export interface CodecReport {
   readonly benchmark: 'codec';

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type KafkaClient, type Producer } from '@seatlog/kafka-client';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import type { Child } from './broker/child.ts';
-import { printReport, table, thousands } from './report.ts';
+import { printReport, table, thousands } from './runner/report.ts';
 
 const MIB = 1024 * 1024;
 const DEFAULT_MEBIBYTES = 64;

@@ -13,9 +13,9 @@ import { migrate } from '@seatlog/provisioning';
 import { timed } from './broker/process-cpu.ts';
 import { type Contender, type ContenderName, copy, singles, unnest } from './database/contenders.ts';
 import { toLedgerChanges, makeRows, type InsertedReservation } from './database/rows.ts';
-import { median, percent, printReport, table, thousands } from './report.ts';
-import { afterWarmUp, medians } from './rounds.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { median, percent, printReport, table, thousands } from './runner/report.ts';
+import { afterWarmUp, medians } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 export interface BatchReport {
   readonly rowsPerTransaction: number;

@@ -20,7 +20,7 @@ import { errorMessage, parseChoice, parseInteger } from '@seatlog/runtime';
 import { headline, writePages } from './figures/blocks.ts';
 import { FIGURE_NAMES, type FigureName, MEASUREMENTS, type Results } from './figures/measurements.ts';
 import { readResults, saveResults } from './figures/saved-results.ts';
-import { printReport } from './report.ts';
+import { printReport } from './runner/report.ts';
 
 const { values, positionals } = parseArgs({
   options: {

@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { median, printReport, table, times } from './report.ts';
+import { median, printReport, table, times } from './runner/report.ts';
 
 const BROKERS = 3;
 const FEW_PARTITIONS = 6;

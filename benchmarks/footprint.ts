@@ -21,8 +21,8 @@ import {
 } from './footprint/footprint-round.ts';
 import { RECORDS_PER_BATCH } from './footprint/produce-load.ts';
 import { startBareNode } from './footprint/ready-process.ts';
-import { percent, printReport, table, times } from './report.ts';
-import { medians } from './rounds.ts';
+import { percent, printReport, table, times } from './runner/report.ts';
+import { medians } from './runner/rounds.ts';
 
 interface Recovery {
   /** Start after SIGKILL minus an empty start. Median over the rounds. */

@@ -15,8 +15,8 @@ import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { programFile } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import type { Peer, SeenRequest } from './generator/peers-main.ts';
-import { printReport, table, times } from './report.ts';
-import { afterWarmUp, medians } from './rounds.ts';
+import { printReport, table, times } from './runner/report.ts';
+import { afterWarmUp, medians } from './runner/rounds.ts';
 
 export interface GeneratorReport {
   readonly benchmark: 'generator';

@@ -15,8 +15,8 @@ import { parseInteger } from '@seatlog/runtime';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { peakResidentBytes, residentBytes } from './footprint/resident-memory.ts';
-import { printReport, table, thousands, times } from './report.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { printReport, table, thousands, times } from './runner/report.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const EVENT = 'stadium';
 const SEATS_PER_ROW = 40;

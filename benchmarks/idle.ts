@@ -17,8 +17,8 @@ import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { repositoryRoot, until } from '@seatlog/local-stack';
 import { parseInteger } from '@seatlog/runtime';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
-import { median, printReport, table, times } from './report.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { median, printReport, table, times } from './runner/report.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const START_TIMEOUT_MS = 300_000;
 

@@ -29,7 +29,7 @@ import { Contender, type Round } from './kafka/contender.ts';
 import { newestJdk } from './kafka/jdk.ts';
 import { KAFKA_VERSION, lacksMaven, startKafkaTools } from './kafka/kafka-tools.ts';
 import { type Workload, WORKLOADS } from './kafka/workloads.ts';
-import { median, percent, printReport, table, thousands, times } from './report.ts';
+import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
 
 /** A round is better than another if it needs this share less CPU time. The compilers may have as much of the best one. */
 const TOLERANCE = 0.03;

@@ -8,13 +8,13 @@
  */
 import { mkdtempDisposableSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { compare, type ComparisonResult, formatComparison } from './comparison.ts';
+import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { logOutput } from './deprecated.ts';
 import { appendComparison, type AppendShape, type PreparedComparison } from './log/append-comparison.ts';
 import { closeLog } from './log/log-under-test.ts';
 import { readComparison } from './log/read-comparison.ts';
 import { cleanOpen, type CleanOpenResult, recoveryComparison, type RecoveryResult } from './log/start-comparison.ts';
-import { percent, printReport } from './report.ts';
+import { percent, printReport } from './runner/report.ts';
 
 export interface LogReport {
   readonly benchmark: 'log';

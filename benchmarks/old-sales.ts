@@ -18,11 +18,11 @@ import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { until } from '@seatlog/local-stack';
 import { parseInteger } from '@seatlog/runtime';
 import { residentBytes } from './footprint/resident-memory.ts';
-import { median, printReport, table, thousands, times } from './report.ts';
+import { median, printReport, table, thousands, times } from './runner/report.ts';
 import { measureTurn } from './sale/cost-per-order.ts';
 import { SEATS_PER_EVENT, startShopWith } from './sale/old-shop.ts';
 import type { Sale } from './sale/sale.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const RATE = 300;
 const SECONDS = 4;

@@ -11,7 +11,7 @@
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseInteger } from '@seatlog/runtime';
-import { median, printReport, table, thousands, times } from './report.ts';
+import { median, printReport, table, thousands, times } from './runner/report.ts';
 import { measureTurn, type Turn } from './sale/cost-per-order.ts';
 import { startSale } from './sale/sale.ts';
 import { readWorkCounts } from './sale/work-counts.ts';

@@ -15,7 +15,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseInteger } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { percent, printReport, table } from './report.ts';
+import { percent, printReport, table } from './runner/report.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
 import { crowdRows, measureCrowds } from './sale/crowds.ts';
 import { startSale } from './sale/sale.ts';

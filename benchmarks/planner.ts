@@ -15,7 +15,7 @@ import {
   labSale,
   labSales,
 } from '@seatlog/load-tests';
-import { printReport, table } from './report.ts';
+import { printReport, table } from './runner/report.ts';
 
 const SALES = [
   { buyers: 9000, seats: 20_000, seconds: 30, waitingRoom: false },

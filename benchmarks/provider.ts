@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { median, percent, printReport, table, times } from './report.ts';
+import { median, percent, printReport, table, times } from './runner/report.ts';
 import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';
 
 const SLOW_MS = 2000;

@@ -12,7 +12,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, type ConsumerOptions, createClient } from '@seatlog/kafka-client';
 import { startBroker, until } from '@seatlog/local-stack';
-import { median, printReport, table, thousands } from './report.ts';
+import { median, printReport, table, thousands } from './runner/report.ts';
 
 const MEMBERS = 10;
 const PARTITIONS = 30;

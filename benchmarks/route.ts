@@ -11,10 +11,10 @@ import { createRequire } from 'node:module';
 import { signSession } from '@seatlog/booking';
 import { until } from '@seatlog/local-stack';
 import { timed } from './broker/process-cpu.ts';
-import { afterWarmUp, medians } from './rounds.ts';
+import { afterWarmUp, medians } from './runner/rounds.ts';
 import { startRouteServers, type ServerUnderTest, TOKEN_SECRET } from './route/route-servers.ts';
-import { median, printReport, table, times } from './report.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { median, printReport, table, times } from './runner/report.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 interface RouteMeasurement {
   readonly cpuMicros: number;

@@ -19,10 +19,10 @@ import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { NODES, startKafka } from './kafka/clusters.ts';
 import { newestJdk } from './kafka/jdk.ts';
 import { startKafkaTools } from './kafka/kafka-tools.ts';
-import { printReport, table } from './report.ts';
+import { printReport, table } from './runner/report.ts';
 import { startNginx } from './sale/nginx.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const EVENT = 'arena';
 const VICTIM = 'booking-api-2';

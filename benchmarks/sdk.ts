@@ -15,7 +15,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startChild } from './broker/child.ts';
-import { table } from './report.ts';
+import { table } from './runner/report.ts';
 import type { RunResult } from './sdk/measured-run.ts';
 import { CLIENTS, SHAPES, type ClientName, type ShapeName } from './sdk/shapes.ts';
 

@@ -15,8 +15,8 @@ import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { startTicketing } from '@seatlog/ticketing-stack';
 import pg from 'pg';
 import { SMTPServer } from 'smtp-server';
-import { percent, printReport, table } from './report.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { percent, printReport, table } from './runner/report.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const PARTS = ['provider', 'mail', 'database'];
 const MAIL_CONNECTIONS = 5;

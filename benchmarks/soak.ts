@@ -11,7 +11,7 @@ import { auditShop, waitUntilIdle } from '@seatlog/audit';
 import { procNumber } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { configureSimulator } from '@seatlog/payments';
 import { parseDuration, parseInteger } from '@seatlog/runtime';
-import { printReport, table, thousands } from './report.ts';
+import { printReport, table, thousands } from './runner/report.ts';
 import { startSale } from './sale/sale.ts';
 
 const PROVIDER_MS = 800;

@@ -10,7 +10,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { parseInteger } from '@seatlog/runtime';
-import { median, printReport, table, times } from './report.ts';
+import { median, printReport, table, times } from './runner/report.ts';
 
 const MAX_UP_SECONDS = 5;
 const MAX_DEMO_RATIO = 0.7;

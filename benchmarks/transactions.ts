@@ -12,7 +12,7 @@ import path from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
 import { startBroker } from '@seatlog/local-stack';
 import { Kafka, logLevel } from 'kafkajs';
-import { compare, formatComparison } from './comparison.ts';
+import { compare, formatComparison } from './runner/comparison.ts';
 
 const SIZES = [1, 10, 100, 1000];
 const [rounds = '15', address] = process.argv.slice(2);

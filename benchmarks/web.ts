@@ -9,7 +9,7 @@
 import { buildApps } from '@seatlog/local-stack';
 import { createPlan, galaPlan } from '@seatlog/web/testing';
 import { launchChromium } from '@seatlog/test-services/chromium';
-import { median, percent, printReport, table } from './report.ts';
+import { median, percent, printReport, table } from './runner/report.ts';
 import { type ChangesMeasurement, measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
 import { measureViewers } from './web/viewers.ts';
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 import { startChild } from './broker/child.ts';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { median, printReport } from './report.ts';
+import { median, printReport } from './runner/report.ts';
 
 const WARM_UP_ROUNDS = 2;
 const ROUNDS = 9;

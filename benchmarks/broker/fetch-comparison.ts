@@ -3,7 +3,7 @@
  * of the same size.
  */
 import { apis, batchLastOffset, batchSizeInBytes, encodeRequest } from '@seatlog/kafka-protocol';
-import { afterWarmUp, medians } from '../rounds.ts';
+import { afterWarmUp, medians } from '../runner/rounds.ts';
 import type { Child } from './child.ts';
 import { timed } from './process-cpu.ts';
 import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';

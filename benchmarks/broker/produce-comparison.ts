@@ -4,7 +4,7 @@
  * CPU time per MiB of batches.
  */
 import { apis, encodeRequest, ErrorCode, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
-import { afterWarmUp, medians } from '../rounds.ts';
+import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { type Child, startChild } from './child.ts';
 import { timed } from './process-cpu.ts';
 import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';

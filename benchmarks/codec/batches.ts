@@ -1,5 +1,5 @@
 import { isBatchCrcValid, decodeRecords, MemoryRecordsBuilder, visitRecords } from '@seatlog/kafka-protocol';
-import type { Comparison } from '../comparison.ts';
+import type { Comparison } from '../runner/comparison.ts';
 import { kafkajsCodec, platformaticCodec } from './client-codecs.ts';
 
 const RECORDS = 1000;

@@ -1,5 +1,5 @@
 import { crc32c } from '@seatlog/kafka-protocol';
-import type { Comparison } from '../comparison.ts';
+import type { Comparison } from '../runner/comparison.ts';
 import { kafkajsCodec } from './client-codecs.ts';
 
 const POLYNOMIAL = 0x82f6_3b78;

@@ -1,5 +1,5 @@
 import { Compression, isBatchCrcValid, MemoryRecordsBuilder, validateBatch } from '@seatlog/kafka-protocol';
-import type { Comparison } from '../comparison.ts';
+import type { Comparison } from '../runner/comparison.ts';
 
 const RECORDS = 100;
 const RULES = { maxBatchBytes: 1_048_588, allowZstd: true, requireKeys: false };

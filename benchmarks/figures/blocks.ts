@@ -5,7 +5,7 @@ import { describeMachine, fingerprint } from '@seatlog/load-tests';
 import { medianAndRange } from '@seatlog/load-tests/engine/statistics/difference';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
-import { thousands } from '../report.ts';
+import { thousands } from '../runner/report.ts';
 import { ARRIVAL_SECONDS, type Result, type Results } from './measurements.ts';
 
 type Row = readonly string[];

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs';
 import type { PartitionLog } from '@seatlog/commit-log';
-import type { Comparison, Subject } from '../comparison.ts';
+import type { Comparison, Subject } from '../runner/comparison.ts';
 import { appendAll, fillerBatch, openLog, type OpenedLog } from './log-under-test.ts';
 
 const KIB = 1024;

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import type { PartitionLog } from '@seatlog/commit-log';
 import { batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
-import type { Comparison } from '../comparison.ts';
+import type { Comparison } from '../runner/comparison.ts';
 import { fill, openLog, TOPIC } from './log-under-test.ts';
 import type { PreparedComparison } from './append-comparison.ts';
 

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { batchCrc, batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
-import { median } from '../report.ts';
-import { afterWarmUp, medians } from '../rounds.ts';
+import { median } from '../runner/report.ts';
+import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { closeLog, fill, openLog, type OpenedLog, TOPIC } from './log-under-test.ts';
 
 const MIB = 1024 * 1024;

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { addLatencies } from '@seatlog/load-tests/levels/sale/trials/add-loads';
 import { programFile, query, until } from '@seatlog/local-stack';
-import { thousands } from '../report.ts';
+import { thousands } from '../runner/report.ts';
 import { type CrowdResult, measureMinimalSale } from './minimal-crowds.ts';
 import { startSale } from './sale.ts';
 

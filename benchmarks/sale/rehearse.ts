@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import type { Attempt } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
 
 /** The sale has missed a threshold, but passed its audit. */
 const MISSED_THRESHOLD = 99;

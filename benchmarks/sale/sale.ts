@@ -11,7 +11,7 @@ import type { TallySecond } from '@seatlog/load-tests/levels/sale/buyers/tally';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { programFile, repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
 import type { ShopMethods } from './shop-main.ts';
 
 /** The buyers share these sessions. With a session each, their lists of orders would take more memory in Redis. */
