@@ -1,8 +1,6 @@
 /**
  * Measures what the lab's accounting costs the client: the header in each value, the callback and the ledger. Sends to
- * the stub broker of the SDK benchmark, 1000 records at a time:
- *
- *     node benchmarks/accounting.ts [rounds]
+ * the stub broker of the SDK benchmark, 1000 records at a time.
  */
 import { join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
@@ -11,8 +9,8 @@ import { systemClock, systemTimers } from '@seatlog/runtime';
 import { startChild } from './broker/child.ts';
 import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 
-const DEFAULT_ROUNDS = 7;
 const IN_FLIGHT = 1000;
 const RECORDS = 100 * IN_FLIGHT;
 
@@ -54,8 +52,8 @@ async function compareSenders(brokers: string, recordBytes: number, rounds: numb
   );
 }
 
+const { rounds } = readArguments('accounting');
 await using stubBroker = await startChild([join(import.meta.dirname, 'sdk', 'stub-broker.ts')]);
-const rounds = Number(process.argv[2] ?? DEFAULT_ROUNDS);
 const results: ComparisonResult[] = [];
 for (const bytes of [100, 1024]) results.push(await compareSenders(`127.0.0.1:${stubBroker.port}`, bytes, rounds));
 printReport(results.map(formatComparison).join('\n'), { benchmark: 'accounting', rounds, results });

@@ -1,19 +1,17 @@
 /**
- * Measures what further booking APIs add. A CPU quota for each process imitates small machines. Needs Linux and root:
+ * Measures what further booking APIs add. A CPU quota for each process imitates small machines. Needs Linux and root.
  *
- *     npm run bench -- apis [other checkout] [--apis 1,3] [--cpu 0.2] [--rounds 3] [--seconds 25]
- *
- * offers each shop somewhat more orders than it can accept. With `--fans 2500`, that many fans instead buy the seats of an
+ * It offers each shop somewhat more orders than it can accept. With `--fans 2500`, that many fans instead buy the seats of an
  * event of the demo. The shops take turns, and that of another checkout has one API. The brokers do not sync their writes.
  */
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
 import { repositoryRoot } from '@seatlog/local-stack';
-import { parseInteger, parseList } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { callerPath } from './runner/parameters.ts';
 import { percent, printReport, table, times } from './runner/report.ts';
-import { medians } from './runner/rounds.ts';
+import { readArguments } from './runner/arguments.ts';
+import { inTurns, medians } from './runner/rounds.ts';
 import { setCpuQuota } from './sale/cpu-quota.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
 import { startSale } from './sale/sale.ts';
@@ -34,26 +32,11 @@ interface Shop {
 
 type Figures = Readonly<Record<string, number> & { 'orders/s': number }>;
 
-const { values, positionals } = parseArgs({
-  options: {
-    apis: { type: 'string', default: '1,3' },
-    cpu: { type: 'string', default: '0.2' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '25' },
-    fans: { type: 'string' },
-  },
-  allowPositionals: true,
-});
-const cores = Number(values.cpu);
-if (!(cores >= 0.01 && cores <= 1)) throw new Error('--cpu must be from 0.01 to 1');
+const { checkouts, apis: apiCounts, cpu: cores, rounds, seconds, fans } = readArguments('apis');
 if (process.platform !== 'linux' || process.getuid?.() !== 0) throw new Error('CPU quotas need Linux and root');
-const rounds = parseInteger(values.rounds, { min: 1 });
-const seconds = parseInteger(values.seconds, { min: 1, max: 60 });
 const shops: readonly Shop[] = [
-  ...positionals.map((name) => ({ name, checkout: path.resolve(process.env['INIT_CWD'] ?? '.', name), apis: 1 })),
-  ...parseList(values.apis)
-    .map((count) => parseInteger(count, { min: 1 }))
-    .map((apis) => ({ name: `--apis ${apis}`, checkout: repositoryRoot, apis })),
+  ...checkouts.map((name) => ({ name, checkout: callerPath(name), apis: 1 })),
+  ...apiCounts.map((apis) => ({ name: `--apis ${apis}`, checkout: repositoryRoot, apis })),
 ];
 
 function apisOf(pids: ReadonlyMap<string, number>): number[] {
@@ -93,18 +76,17 @@ async function sendFans({ checkout, apis }: Shop): Promise<Figures> {
   resources.defer(() => shop.call('stop'));
   const { endpoints, pids } = await shop.call('start', checkout, { ...WHOLE_SHOP, dataDirectory, apis });
   for (const pid of apisOf(pids)) resources.use(setCpuQuota(pid, cores));
-  const options = `--fans ${values.fans} --seconds ${seconds} --mix leaving=0 --event midsummer-open-air`;
+  const options = `--fans ${fans} --seconds ${seconds} --mix leaving=0 --event midsummer-open-air`;
   const { pacePerSecond = NaN, soldOutMs = NaN, errorFans = NaN } = await rehearse(endpoints, options, checkout);
   return { 'orders/s': pacePerSecond, 'sold out after s': soldOutMs / 1000, 'fans with an error': errorFans };
 }
 
-const results = shops.map((shop) => ({ ...shop, runs: [] as Figures[] }));
-for (let round = 1; round <= rounds; round += 1) {
-  for (const shop of results) {
-    shop.runs.push(await (values.fans === undefined ? sendOrders(shop) : sendFans(shop)));
-    console.error(`round ${round}, ${shop.name}: ${JSON.stringify(shop.runs.at(-1))}`);
-  }
-}
+const measured = await inTurns(shops, rounds, async (shop, round) => {
+  const figures = await (fans === undefined ? sendOrders(shop) : sendFans(shop));
+  console.error(`round ${round + 1}, ${shop.name}: ${JSON.stringify(figures)}`);
+  return figures;
+});
+const results = measured.map(({ turns, ...shop }) => ({ ...shop, runs: turns }));
 const first = medians(results[0]?.runs ?? []);
 const rows = results.map(({ name, runs }) => [
   name,

@@ -1,7 +1,5 @@
 /**
- * How fast the worker drains a backlog:
- *
- *     npm run bench -- backlog [other checkouts] [--seconds 20] [--records 10000] [--rounds 5]
+ * How fast the worker drains a backlog.
  *
  * 1. With a database that needs 20 ms, 100 ms and 2 s per reservation, in turn, beside the rate that this delay allows.
  *    Each backlog is worth `--seconds`, and 0 skips this part. An audit follows.
@@ -13,7 +11,6 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { audit, collectFacts, waitUntilIdle } from '@seatlog/audit';
 import { reservationCreatedEvents, reservationEvents } from '@seatlog/booking';
 import { openDatabase } from '@seatlog/booking-database';
@@ -21,25 +18,17 @@ import { backUp, slowDown } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { query, startApp, until, wipeDataDirectory } from '@seatlog/local-stack';
-import { parseInteger } from '@seatlog/runtime';
+import { withThisOne } from './runner/parameters.ts';
 import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat, takeTurns } from './runner/rounds.ts';
 import { type Sale, startSale } from './sale/sale.ts';
 
 const MS_PER_ROW = [20, 100, 2000];
 const WARM_UP_ORDERS = 500;
 const WORKER = 'reservation-worker';
 
-const { values, positionals } = parseArgs({
-  options: {
-    seconds: { type: 'string', default: '20' },
-    records: { type: 'string', default: '10000' },
-    rounds: { type: 'string', default: '5' },
-  },
-  allowPositionals: true,
-});
-const seconds = parseInteger(values.seconds, { min: 0, max: 40 });
-const records = parseInteger(values.records, { min: 1, max: 100_000 });
-const rounds = parseInteger(values.rounds, { min: 0, max: 20 });
+const { checkouts, seconds, records, rounds } = readArguments('backlog');
 
 async function countRows({ endpoints }: Sale): Promise<number> {
   return Number((await query(endpoints.databaseUrl, 'SELECT count(*) FROM reservations')).rows[0]?.['count']);
@@ -119,17 +108,11 @@ async function replay(sale: Sale, restore: () => Promise<void>) {
 }
 
 await using resources = new AsyncDisposableStack();
-const subjects = [];
-for (const other of [undefined, ...positionals]) {
-  const checkout = other && path.resolve(process.env['INIT_CWD'] ?? '.', other);
-  const sizes = { seats: 2 * WARM_UP_ORDERS + 100 * seconds, spareSeats: (rounds + 1) * records };
-  const sale = resources.use(await startSale({ checkout, ...sizes }));
-  subjects.push({
-    name: other === undefined ? 'this one' : path.basename(other),
-    sale,
-    turns: [] as Awaited<ReturnType<typeof drain>>[],
-  });
-}
+const sizes = { seats: 2 * WARM_UP_ORDERS + 100 * seconds, spareSeats: (rounds + 1) * records };
+const subjects = await Array.fromAsync(withThisOne(checkouts), async ({ name, checkout }) => ({
+  name,
+  sale: resources.use(await startSale({ checkout, ...sizes })),
+}));
 const [own] = subjects;
 if (own === undefined) throw new Error('no shop was started');
 
@@ -149,27 +132,26 @@ for (const { sale } of subjects) {
 }
 const restoreAll = await backUp(own.sale.endpoints.databaseUrl);
 let restoreLast = restoreAll;
-// The first round warms up.
-for (let round = 0; round <= rounds; round += 1) {
+const drained = await repeat(rounds + 1, async (round) => {
   if (round === rounds) restoreLast = await backUp(own.sale.endpoints.databaseUrl);
-  for (const { sale, turns } of round % 2 === 0 ? subjects : subjects.toReversed()) {
-    const turn = await drain(sale, () =>
-      publish(sale, sale.spareSeatIds.slice(round * records, (round + 1) * records)),
-    );
-    if (round > 0 || rounds === 0) turns.push(turn);
-  }
-}
-const fast = subjects.map(({ name, turns }) => ({
+  return takeTurns(subjects, round, ({ sale }) =>
+    drain(sale, () => publish(sale, sale.spareSeatIds.slice(round * records, (round + 1) * records))),
+  );
+});
+// The first round warms up.
+const turnsOf = (index: number) => drained.slice(rounds === 0 ? 0 : 1).flatMap((round) => round[index] ?? []);
+const ownTurns = turnsOf(0);
+const fast = subjects.map(({ name }, index) => ({
   name,
-  perSecond: median(turns.map(({ perSecond }) => perSecond)),
-  micros: median(turns.map(({ micros }) => micros)),
-  ratio: median(turns.map(({ perSecond }, round) => (own.turns[round]?.perSecond ?? 0) / perSecond)),
+  perSecond: median(turnsOf(index).map(({ perSecond }) => perSecond)),
+  micros: median(turnsOf(index).map(({ micros }) => micros)),
+  ratio: median(turnsOf(index).map(({ perSecond }, round) => (ownTurns[round]?.perSecond ?? 0) / perSecond)),
 }));
 
 // Each replay gets a new process, so that its memory is not that of an earlier one.
 signal(own.sale, WORKER, 'SIGTERM');
 const replays = [await replay(own.sale, restoreLast), await replay(own.sale, restoreAll)];
-const usual = own.turns.length / own.turns.reduce((sum, { perSecond }) => sum + 1 / perSecond, 0);
+const usual = ownTurns.length / ownTurns.reduce((sum, { perSecond }) => sum + 1 / perSecond, 0);
 
 printReport(
   `${table([

@@ -1,19 +1,17 @@
 /**
  * Measures the CPU time that the broker needs per MiB for produce and fetch, compared with minimal servers that do
- * only a part of that work:
- *
- *     node benchmarks/broker.ts [rounds] [MiB per measurement]
+ * only a part of that work.
  *
  * The broker and each minimal server run in their own process; the client uses the other core. Then three clients
  * produce to the same broker, interleaved, each in its own process. Prints tables and a JSON line.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { compareFetch, type FetchResult } from './broker/fetch-comparison.ts';
 import { compareProduce, type ProduceResult } from './broker/produce-comparison.ts';
 import { percent, printReport, table, thousands, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { formatReport as formatClients, run as compareClients, type SdkReport } from './sdk.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 export interface BrokerReport {
   readonly benchmark: 'broker';
@@ -30,13 +28,11 @@ const MIB = 1024 * 1024;
 /** Short, because the fastest clients write 1 GB/s, and too many dirty pages slow down all writers. */
 const CLIENT_SECONDS = 0.5;
 const CLIENT_SHAPES = ['produce-1000x1k', 'produce-100x1k-5-in-flight', 'sequential-100'] as const;
-const DEFAULT_ROUNDS = 5;
-const DEFAULT_MIB = 128;
 const BATCHES = [1, 16, 100, 1000] as const;
 const SMALL_BATCH_SHARE = 0.5;
 
 async function run(rounds: number, mebibytes: number): Promise<BrokerReport> {
-  using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-broker-benchmark-`);
+  using directory = temporaryFolder('broker-benchmark');
   await using broker = await startBrokerProcess(directory.path);
   const produce: ProduceResult[] = [];
   for (const recordsPerBatch of BATCHES) {
@@ -88,8 +84,6 @@ function formatReport({ produce, fetch, clients, acks, durability, rounds }: Bro
   ].join('\n');
 }
 
-if (import.meta.main) {
-  const [rounds = DEFAULT_ROUNDS, mebibytes = DEFAULT_MIB] = process.argv.slice(2).map(Number);
-  const report = await run(rounds, mebibytes);
-  printReport(formatReport(report), report);
-}
+const { rounds, mebibytes } = readArguments('broker');
+const report = await run(rounds, mebibytes);
+printReport(formatReport(report), report);

@@ -1,17 +1,15 @@
 /**
  * Uses the classic listener of a temporary broker. Compares 1,000 single requests with one batch, and shows five offset
- * commits shrink to two by compaction:
- *
- *     node benchmarks/classic.ts [rounds]
+ * commits shrink to two by compaction.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { until } from '@seatlog/local-stack';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { ClassicClient } from './classic/classic-client.ts';
-import { median, printReport, table, thousands } from './runner/report.ts';
+import { printReport, table, thousands } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { afterWarmUp, medians } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
-const DEFAULT_ROUNDS = 9;
 const VALUES = Array.from({ length: 1000 }, () => Buffer.alloc(100, 'seat'));
 /** Partition and offset. */
 const COMMITS = [
@@ -53,18 +51,15 @@ async function withBroker<Result>(
 
 /** K16. The first round warms up. */
 async function compareBatching(client: ClassicClient, rounds: number) {
-  const singles: number[] = [];
-  const batches: number[] = [];
-  for (let round = 0; round <= rounds; round += 1) {
+  const measured = await afterWarmUp(rounds, async (round) => {
     const start = performance.now();
     for (const value of VALUES) await client.produce([value]);
     const middle = performance.now();
     const offset = await client.produce(VALUES);
-    singles.push(middle - start);
-    batches.push(performance.now() - middle);
-    if (offset !== (2 * round + 1) * VALUES.length) throw new Error(`the batch has the unexpected offset ${offset}`);
-  }
-  return { singlesMs: median(singles.slice(1)), batchMs: median(batches.slice(1)) };
+    if (offset !== (2 * round + 3) * VALUES.length) throw new Error(`the batch has the unexpected offset ${offset}`);
+    return { singlesMs: middle - start, batchMs: performance.now() - middle };
+  });
+  return medians(measured);
 }
 
 async function describeOffsets(client: ClassicClient, waitForLine: WaitForLine): Promise<string> {
@@ -72,8 +67,8 @@ async function describeOffsets(client: ClassicClient, waitForLine: WaitForLine):
   return `"${String(msg)}"; the offsets are ${await client.fetchOffset(0)} and ${await client.fetchOffset(1)}`;
 }
 
-using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-classic-`);
-const rounds = Number(process.argv[2] ?? DEFAULT_ROUNDS);
+const { rounds } = readArguments('classic');
+using directory = temporaryFolder('classic');
 const { singlesMs, batchMs } = await withBroker(directory.path, async (client) => {
   await client.createTopic(2);
   for (const [partition, offset] of COMMITS) await client.commitOffset(partition, offset);

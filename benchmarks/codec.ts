@@ -1,7 +1,5 @@
 /**
- * Compares encoding, decoding and checksums of batches with two other clients and a bare loop:
- *
- *     node benchmarks/codec.ts [rounds]
+ * Compares encoding, decoding and checksums of batches with two other clients and a bare loop.
  *
  * Prints a table and a JSON line.
  */
@@ -11,6 +9,7 @@ import { validationComparison } from './codec/validation.ts';
 import { compare, type Comparison, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { codecOutput } from './deprecated.ts';
 import { printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 
 export interface CodecReport {
   readonly benchmark: 'codec';
@@ -18,8 +17,6 @@ export interface CodecReport {
   readonly rounds: number;
   readonly results: readonly ComparisonResult[];
 }
-
-const DEFAULT_ROUNDS = 11;
 
 async function run(rounds: number): Promise<CodecReport> {
   const comparisons: Comparison[] = [
@@ -37,7 +34,5 @@ async function run(rounds: number): Promise<CodecReport> {
   return { benchmark: 'codec', node: process.version, rounds, results };
 }
 
-if (import.meta.main) {
-  const report = await run(Number(process.argv[2] ?? DEFAULT_ROUNDS));
-  printReport(report.results.map(formatComparison).join('\n'), codecOutput(report));
-}
+const report = await run(readArguments('codec').rounds);
+printReport(report.results.map(formatComparison).join('\n'), codecOutput(report));

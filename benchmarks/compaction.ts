@@ -1,18 +1,15 @@
 /**
- * Measures how fast a broker compacts a log, and what this does to the latency of a producer on another topic:
- *
- *     node benchmarks/compaction.ts [MiB per log]
+ * Measures how fast a broker compacts a log, and what this does to the latency of a producer on another topic.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type KafkaClient, type Producer } from '@seatlog/kafka-client';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import type { Child } from './broker/child.ts';
 import { printReport, table, thousands } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const MIB = 1024 * 1024;
-const DEFAULT_MEBIBYTES = 64;
 const VALUE_BYTES = 100;
 const RECORDS_PER_STEP = 10_000;
 const PROBE_TOPIC = 'probe';
@@ -65,8 +62,8 @@ async function measureCleaning(broker: Child, client: KafkaClient, topic: string
   return { seconds: Number(ms) / 1000, idleP99Ms, cleaningP99Ms };
 }
 
-const mebibytes = Number(process.argv[2] ?? DEFAULT_MEBIBYTES);
-using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-compaction-`);
+const { mebibytes } = readArguments('compaction');
+using directory = temporaryFolder('compaction');
 const broker = await startBrokerProcess(directory.path, { 'log.cleaner.backoff.ms': '20' });
 try {
   await using client = createClient({ brokers: `127.0.0.1:${broker.port}` });

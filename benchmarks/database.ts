@@ -1,7 +1,5 @@
 /**
- * Compares the INSERT of the reservation worker with COPY and with single-row INSERTs of the same rows:
- *
- *     node benchmarks/database.ts [rounds] [rows per measurement]
+ * Compares the INSERT of the reservation worker with COPY and with single-row INSERTs of the same rows.
  *
  * Starts its own PostgreSQL, which syncs at each commit (the default). Each contender has one connection and inserts
  * the same reservations into the same empty table, in transactions of 100 and 1,000 rows, interleaved. CPU time is the
@@ -14,6 +12,7 @@ import { timed } from './broker/process-cpu.ts';
 import { type Contender, type ContenderName, copy, singles, unnest } from './database/contenders.ts';
 import { toLedgerChanges, makeRows, type InsertedReservation } from './database/rows.ts';
 import { median, percent, printReport, table, thousands } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { afterWarmUp, medians } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
@@ -38,8 +37,6 @@ export interface DatabaseReport {
   readonly batches: readonly BatchReport[];
 }
 
-const DEFAULT_ROUNDS = 7;
-const DEFAULT_ROWS = 10_000;
 const BATCHES = [100, 1000] as const;
 
 async function run(rounds: number, rowCount: number): Promise<DatabaseReport> {
@@ -114,8 +111,6 @@ function formatReport(report: DatabaseReport): string {
   ].join('\n');
 }
 
-if (import.meta.main) {
-  const [rounds = DEFAULT_ROUNDS, rows = DEFAULT_ROWS] = process.argv.slice(2).map(Number);
-  const report = await run(rounds, rows);
-  printReport(formatReport(report), report);
-}
+const { rounds, rows } = readArguments('database');
+const report = await run(rounds, rows);
+printReport(formatReport(report), report);

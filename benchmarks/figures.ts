@@ -1,8 +1,5 @@
 /**
- * Measures all published figures, and writes them into the README and docs/performance.md:
- *
- *     npm run bench -- figures [sale] [crowd] [kafka] [followers] [compose]
- *                              [--runs 3] [--pace N] [--mix leaving=0] [--max-warm-up 20]
+ * Measures all published figures, and writes them into the README and docs/performance.md.
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
@@ -15,33 +12,19 @@
  * Two options print the figures and change no file: `--headline` measures only `sale` and `crowd`,
  * and `--small` tries the set-up with few buyers.
  */
-import { parseArgs } from 'node:util';
-import { errorMessage, parseChoice, parseInteger } from '@seatlog/runtime';
+import { errorMessage } from '@seatlog/runtime';
 import { headline, writePages } from './figures/blocks.ts';
 import { FIGURE_NAMES, type FigureName, MEASUREMENTS, type Results } from './figures/measurements.ts';
 import { readResults, saveResults } from './figures/saved-results.ts';
 import { printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 
-const { values, positionals } = parseArgs({
-  options: {
-    runs: { type: 'string', default: '3' },
-    mix: { type: 'string', default: 'leaving=0' },
-    pace: { type: 'string' },
-    'max-warm-up': { type: 'string', default: '20' },
-    headline: { type: 'boolean', default: false },
-    small: { type: 'boolean', default: false },
-  },
-  allowPositionals: true,
-});
-const runs = parseInteger(values.runs, { min: 1 });
-const maxWarmUp = parseInteger(values['max-warm-up'], { min: 0 });
-const pace = values.pace === undefined ? undefined : parseInteger(values.pace, { min: 1 });
-const named = positionals.map((name) => parseChoice(name, FIGURE_NAMES));
-const isPublished = !values.headline && !values.small;
+const { names: named, runs, pace, mix, 'max-warm-up': maxWarmUp, ...flags } = readArguments('figures');
+const isPublished = !flags.headline && !flags.small;
 const results: Results = isPublished ? readResults() : {};
 
 function measure(name: FigureName): void {
-  const { command, run } = MEASUREMENTS[name]({ runs, maxWarmUp, pace, mix: values.mix, isSmall: values.small });
+  const { command, run } = MEASUREMENTS[name]({ runs, maxWarmUp, pace, mix, isSmall: flags.small });
   const saved = results[name];
   const done = saved?.command === command && !named.includes(name) ? [...saved.runs] : [];
   if (done.length >= runs) return console.error(`— ${name} is already measured; name it to measure it again`);
@@ -54,7 +37,7 @@ function measure(name: FigureName): void {
   }
 }
 
-const defaults: readonly FigureName[] = values.headline ? ['sale', 'crowd'] : FIGURE_NAMES;
+const defaults: readonly FigureName[] = flags.headline ? ['sale', 'crowd'] : FIGURE_NAMES;
 for (const name of named.length > 0 ? named : defaults) {
   try {
     measure(name);

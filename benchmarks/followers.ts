@@ -1,27 +1,25 @@
 /**
  * Measures what quiet partitions cost: the CPU time of idle brokers, and that of a record.
  *
- *     node benchmarks/followers.ts [seconds] [partitions]
- *
  * Two clusters of three brokers each replicate one topic, which a group reads. One topic has six partitions, and the
  * other has many. The clusters take turns to get the same keyed records with acks=all, and are then idle together.
  * Each of the two stages lasts `seconds`. Requires Linux.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { median, printReport, table, times } from './runner/report.ts';
+import { printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { medians, repeat } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const BROKERS = 3;
 const FEW_PARTITIONS = 6;
 const RECORDS_PER_SECOND = 100;
 const WARM_UP_TURNS = 10;
 const TOPIC = 'seats';
-const [seconds = 30, partitions = 1000] = process.argv.slice(2).map(Number);
+const { seconds, partitions } = readArguments('followers');
 
 interface Contender {
   readonly producer: Producer;
@@ -70,7 +68,7 @@ async function sendRecords({ producer, cpuMs, whenRead }: Contender, turn: numbe
   const clientBefore = process.cpuUsage();
   for (let seat = 0; seat < RECORDS_PER_SECOND; seat += 1) {
     await Promise.all([
-      producer.send({ topic: TOPIC, key: `${turn}-${seat}`, value: 'taken' }),
+      producer.send({ topic: TOPIC, key: `${WARM_UP_TURNS + turn}-${seat}`, value: 'taken' }),
       sleep(1000 / RECORDS_PER_SECOND),
     ]);
   }
@@ -80,11 +78,6 @@ async function sendRecords({ producer, cpuMs, whenRead }: Contender, turn: numbe
     brokersMs: (cpuMs() - brokersBefore) / RECORDS_PER_SECOND,
     clientMs: (user + system) / 1000 / RECORDS_PER_SECOND,
   };
-}
-
-function medianCost(turns: readonly RecordCost[]): RecordCost {
-  const of = (key: keyof RecordCost): number => median(turns.slice(WARM_UP_TURNS).map((cost) => cost[key]));
-  return { brokersMs: of('brokersMs'), clientMs: of('clientMs') };
 }
 
 async function percentPerBroker({ cpuMs }: Contender): Promise<number> {
@@ -98,18 +91,17 @@ function row(label: string, few: number, many: number): string[] {
   return [label, few.toFixed(2), many.toFixed(2), times(many / few)];
 }
 
-using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-followers-'));
+using folder = temporaryFolder('followers');
 await using resources = new AsyncDisposableStack();
 const small = await start(`${folder.path}/small`, FEW_PARTITIONS, resources);
 const large = await start(`${folder.path}/large`, partitions, resources);
-const smallTurns: RecordCost[] = [];
-const largeTurns: RecordCost[] = [];
-for (let turn = 0; turn < WARM_UP_TURNS + seconds / 2; turn += 1) {
-  smallTurns.push(await sendRecords(small, turn));
-  largeTurns.push(await sendRecords(large, turn));
-}
-const baselineRecord = medianCost(smallTurns);
-const record = medianCost(largeTurns);
+const turns = await repeat(
+  seconds / 2,
+  async (turn) => ({ few: await sendRecords(small, turn), many: await sendRecords(large, turn) }),
+  WARM_UP_TURNS,
+);
+const baselineRecord = medians(turns.map(({ few }) => few));
+const record = medians(turns.map(({ many }) => many));
 const [baselinePercent, percent] = await Promise.all([percentPerBroker(small), percentPerBroker(large)]);
 printReport(
   table([

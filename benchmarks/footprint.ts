@@ -1,15 +1,11 @@
 /**
- * Measures start time and memory of a broker, compared with a minimal Node.js process:
- *
- *     node benchmarks/footprint.ts [rounds]
+ * Measures start time and memory of a broker, compared with a minimal Node.js process.
  *
  * Each round starts the broker with an empty directory, with many partitions, with one large partition after a clean
  * shutdown, and with the same partition after a SIGKILL during load. Recovery is compared with a bare loop that reads
  * the same file and checks each CRC. Files are in the page cache. Needs about 2 GB of disk space in the temporary
  * directory. Prints tables and a JSON line.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import {
   type Footprint,
   LARGE_BYTES,
@@ -22,7 +18,9 @@ import {
 import { RECORDS_PER_BATCH } from './footprint/produce-load.ts';
 import { startBareNode } from './footprint/ready-process.ts';
 import { percent, printReport, table, times } from './runner/report.ts';
-import { medians } from './runner/rounds.ts';
+import { readArguments } from './runner/arguments.ts';
+import { medians, repeat } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 interface Recovery {
   /** Start after SIGKILL minus an empty start. Median over the rounds. */
@@ -48,7 +46,6 @@ export interface FootprintReport extends Footprint {
   readonly recovery: Recovery;
 }
 
-const DEFAULT_ROUNDS = 3;
 const MIB = 1024 * 1024;
 
 const START_LABELS: Readonly<Record<StartCase, string>> = {
@@ -72,13 +69,12 @@ const MEMORY_LABELS: Readonly<Record<MemoryCase, string>> = {
 };
 
 async function run(rounds: number): Promise<FootprintReport> {
-  using directory = mkdtempDisposableSync(`${tmpdir()}/seatlog-footprint-benchmark-`);
+  using directory = temporaryFolder('footprint-benchmark');
   // Loads programs and sources into the page cache.
   const warm = await startBareNode();
   await warm.stop();
   await preparePartitions(directory.path);
-  const footprints: Footprint[] = [];
-  for (let round = 0; round < rounds; round += 1) footprints.push(await measureRound(directory.path));
+  const footprints = await repeat(rounds, () => measureRound(directory.path));
   const starts = (Object.keys(START_LABELS) as StartCase[]).map((name) => [
     name,
     medians(footprints.map(({ start }) => start[name])),
@@ -140,7 +136,5 @@ function formatReport(report: FootprintReport): string {
   ].join('\n');
 }
 
-if (import.meta.main) {
-  const report = await run(Number(process.argv[2] ?? DEFAULT_ROUNDS));
-  printReport(formatReport(report), report);
-}
+const report = await run(readArguments('footprint').rounds);
+printReport(formatReport(report), report);

@@ -1,7 +1,5 @@
 /**
- * Compares the CPU time per order of the generator of `seatlog load` with that of autocannon:
- *
- *     node benchmarks/generator.ts [rounds] [requests per second]
+ * Compares the CPU time per order of the generator of `seatlog load` with that of autocannon.
  *
  * Both send the same request at the same rate to a server that accepts it immediately. autocannon repeats one request
  * and ignores the body of the response. The generator builds each order, parses the response, and records both.
@@ -16,6 +14,7 @@ import { programFile } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import type { Peer, SeenRequest } from './generator/peers-main.ts';
 import { printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { afterWarmUp, medians } from './runner/rounds.ts';
 
 export interface GeneratorReport {
@@ -30,7 +29,7 @@ export interface GeneratorReport {
 const SECONDS = 2;
 const CONNECTIONS = 100;
 const PEER = join(import.meta.dirname, 'generator', 'peers-main.ts');
-const [rounds = 7, perSecond = 10_000] = process.argv.slice(2).map(Number);
+const { rounds, perSecond } = readArguments('generator');
 
 async function cpuMicros(pid: number, send: () => Promise<number>): Promise<number> {
   const before = cpuNanoseconds(pid);

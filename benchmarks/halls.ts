@@ -1,21 +1,20 @@
 /**
- * How the cost of an event grows with its hall: `npm run bench -- halls [--seats 10000,100000] [--seconds 30]`.
+ * How the cost of an event grows with its hall.
  *
  * Imports a seat list with positions, restarts the services that load it, sells all seats over HTTP, and then watches
  * the back office as its page does.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { waitUntilIdle } from '@seatlog/audit';
 import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
-import { MAX_SEATS_PER_EVENT, parseEvent } from '@seatlog/event-files';
+import { parseEvent } from '@seatlog/event-files';
 import { putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
-import { parseInteger } from '@seatlog/runtime';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { peakResidentBytes, residentBytes } from './footprint/resident-memory.ts';
 import { printReport, table, thousands, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const EVENT = 'stadium';
@@ -30,11 +29,7 @@ const MAX_MIB = 512;
 const MIB = 2 ** 20;
 const TIMEOUT_MS = 600_000;
 
-const { values } = parseArgs({
-  options: { seats: { type: 'string', default: '10000,100000' }, seconds: { type: 'string', default: '30' } },
-});
-const sizes = values.seats.split(',').map((seats) => parseInteger(seats, { min: 1000, max: MAX_SEATS_PER_EVENT }));
-const seconds = parseInteger(values.seconds, { min: 1, max: 3600 });
+const { seats: sizes, seconds } = readArguments('halls');
 
 function readStadium(seats: number) {
   const lines = Array.from({ length: seats }, (_, index) => {
@@ -122,8 +117,7 @@ async function measure(seats: number) {
   };
 }
 
-const halls: Awaited<ReturnType<typeof measure>>[] = [];
-for (const seats of sizes) halls.push(await measure(seats));
+const halls = await Array.fromAsync(sizes, measure);
 const names = {
   seats: 'seats',
   importSeconds: 'import, s',

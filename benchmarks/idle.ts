@@ -1,7 +1,5 @@
 /**
- * CPU time of the demo while nobody uses it, beside that of other checkouts:
- *
- *     npm run bench -- idle [other checkouts] [--seconds 20] [--rounds 3] [--warm-up 60]
+ * CPU time of the demo while nobody uses it, beside that of other checkouts.
  *
  * The demos have three brokers, and run at the same time, so that a noisy machine affects them alike. They are measured
  * with their ghost buyers, and then with the ghost buyers paused. Each measurement follows a warm-up. All processes are
@@ -9,15 +7,15 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { withoutGhostBuyers } from '@seatlog/demo';
 import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
-import { repositoryRoot, until } from '@seatlog/local-stack';
-import { parseInteger } from '@seatlog/runtime';
+import { until } from '@seatlog/local-stack';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
+import { withThisOne } from './runner/parameters.ts';
 import { median, printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const START_TIMEOUT_MS = 300_000;
@@ -32,17 +30,7 @@ interface Demo {
 /** Milliseconds of CPU time per second, by process. */
 type Usage = Readonly<Record<string, number>>;
 
-const { values, positionals } = parseArgs({
-  options: {
-    seconds: { type: 'string', default: '20' },
-    rounds: { type: 'string', default: '3' },
-    'warm-up': { type: 'string', default: '60' },
-  },
-  allowPositionals: true,
-});
-const seconds = parseInteger(values.seconds, { min: 1, max: 600 });
-const rounds = parseInteger(values.rounds, { min: 1, max: 100 });
-const warmUpSeconds = parseInteger(values['warm-up'], { min: 0, max: 3600 });
+const { checkouts, seconds, rounds, 'warm-up': warmUpSeconds } = readArguments('idle');
 await using resources = new AsyncDisposableStack();
 
 async function startDemo(name: string, checkout: string): Promise<Demo> {
@@ -62,12 +50,11 @@ async function startDemo(name: string, checkout: string): Promise<Demo> {
 
 async function measure({ pids }: Demo): Promise<Usage> {
   await sleep(1000 * warmUpSeconds);
-  const samples: ReadonlyMap<string, number>[] = [];
-  while (samples.length < rounds) {
+  const samples = await repeat(rounds, async () => {
     const meter = new CpuMeter(() => pids);
     await sleep(1000 * seconds);
-    samples.push(meter.sample());
-  }
+    return meter.sample();
+  });
   const usageOf = (name: string): number => median(samples.map((sample) => sample.get(name) ?? 0)) / seconds;
   return Object.fromEntries(pids.keys().map((name) => [name, usageOf(name)]));
 }
@@ -82,10 +69,7 @@ function report(title: string, usages: readonly Usage[]): string {
   ]);
 }
 
-const demos = [await startDemo('this one', repositoryRoot)];
-for (const other of positionals) {
-  demos.push(await startDemo(path.basename(other), path.resolve(process.env['INIT_CWD'] ?? '.', other)));
-}
+const demos = await Array.fromAsync(withThisOne(checkouts), ({ name, checkout }) => startDemo(name, checkout));
 const withGhosts = await Promise.all(demos.map(measure));
 const paused = await Promise.all(demos.map((demo) => withoutGhostBuyers(demo.endpoints, () => measure(demo))));
 printReport(`${report('with ghost buyers', withGhosts)}\n\n${report('without buyers', paused)}`, {

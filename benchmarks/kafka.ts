@@ -1,8 +1,5 @@
 /**
- * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools:
- *
- *     npm run bench -- kafka [--rows acks-all,acks-1,lz4,transactions,fixed-rate,consume,kcat,consume-first,kcat-first]
- *                            [--rounds 5] [--max-warm-up 200] [--against CHECKOUT]
+ * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools.
  *
  * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
  * in alternating order, and so get the same number of rounds under the same noise. Each row warms up until Kafka has
@@ -19,10 +16,6 @@
  *
  * With the tools in separate JVMs, Seatlog's lead in writing can vanish.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { startKafka, startSeatlog } from './kafka/clusters.ts';
 import { Contender, type Round } from './kafka/contender.ts';
@@ -30,6 +23,9 @@ import { newestJdk } from './kafka/jdk.ts';
 import { KAFKA_VERSION, lacksMaven, startKafkaTools } from './kafka/kafka-tools.ts';
 import { type Workload, WORKLOADS } from './kafka/workloads.ts';
 import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
+import { readArguments, refuse } from './runner/arguments.ts';
+import { repeat, takeTurns } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 /** A round is better than another if it needs this share less CPU time. The compilers may have as much of the best one. */
 const TOLERANCE = 0.03;
@@ -44,25 +40,7 @@ interface Figure {
   readonly ratio: number;
 }
 
-const { values } = parseArgs({
-  options: {
-    rows: { type: 'string', default: 'acks-all,acks-1,lz4,transactions,fixed-rate,consume' },
-    rounds: { type: 'string', default: '5' },
-    'max-warm-up': { type: 'string', default: '200' },
-    against: { type: 'string' },
-    'zero-copy': { type: 'boolean', default: false },
-  },
-});
-
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(2);
-}
-
-function count(option: 'rounds' | 'max-warm-up', min: number): number {
-  const value = Number(values[option]);
-  return Number.isInteger(value) && value >= min ? value : refuse(`--${option} must be an integer of at least ${min}.`);
-}
+const { rows, rounds, 'max-warm-up': maxWarmUp, against } = readArguments('kafka');
 
 function workloadOf(row: string): Workload {
   const workload = Object.entries(WORKLOADS).find(([name]) => name === row)?.[1];
@@ -109,17 +87,15 @@ function cells({ own, peer, ratio }: Figure, format: (value: number) => string):
   return Number.isNaN(own) ? ['', ''] : [`${format(own)} / ${format(peer)}`, times(ratio)];
 }
 
-const rounds = count('rounds', 1);
-const maxWarmUp = count('max-warm-up', 0);
-const selected = values.rows.split(',').map((row) => ({ row, workload: workloadOf(row) }));
+const selected = rows.map((row) => ({ row, workload: workloadOf(row) }));
 const jdk = newestJdk() ?? refuse('The comparison with Apache Kafka needs a JDK, version 17 or later.');
 if (lacksMaven()) refuse('The comparison with Apache Kafka needs Maven.');
 
-using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-kafka-'));
+using folder = temporaryFolder('kafka');
 using tools = startKafkaTools(jdk.java);
-await using peerCluster = await (values.against === undefined
+await using peerCluster = await (against === undefined
   ? startKafka(`${folder.path}/peer`, tools)
-  : startSeatlog(values.against, `${folder.path}/peer`, values.against));
+  : startSeatlog(against, `${folder.path}/peer`, against));
 await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot);
 const ownContender = new Contender(ownCluster, tools, folder.path);
 const peerContender = new Contender(peerCluster, tools, folder.path);
@@ -127,12 +103,7 @@ const contenders = [ownContender, peerContender];
 for (const contender of contenders) await contender.start();
 
 async function runPair(label: string, workload: Workload, index: number): Promise<Pair> {
-  const isReversed = index % 2 === 1;
-  const results: Round[] = [];
-  for (const contender of isReversed ? contenders.toReversed() : contenders) {
-    results.push(await contender.measure(workload));
-  }
-  const pair = (isReversed ? results.toReversed() : results) as unknown as Pair;
+  const pair = (await takeTurns(contenders, index, (contender) => contender.measure(workload))) as unknown as Pair;
   const compilers = percent(compilerShare([pair[1]]));
   console.error(`${label} ${index + 1}: ${pair.map(describe).join(' against ')}, compilers ${compilers}`);
   return pair;
@@ -154,8 +125,7 @@ for (const { row, workload } of selected) {
   const warmUpPairs = warmUps.get(repeatedRow) ?? (await warmUp(row, workloadOf(repeatedRow)));
   warmUps.set(repeatedRow, warmUpPairs);
   if (workload.isFirstRead !== true) for (const contender of contenders) await contender.prepare(workload);
-  const pairs: Pair[] = [];
-  while (pairs.length < rounds) pairs.push(await runPair(`${row}, round`, workload, pairs.length));
+  const pairs = await repeat(rounds, (round) => runPair(`${row}, round`, workload, round));
   const candidates = workload.isFirstRead === true ? pairs : [...warmUpPairs, ...pairs];
   results.push({
     row,
@@ -173,7 +143,7 @@ for (const { row, workload } of selected) {
   });
 }
 
-const peer = values.against ?? `Kafka ${KAFKA_VERSION}`;
+const peer = against ?? `Kafka ${KAFKA_VERSION}`;
 const micros = (value: number): string => value.toFixed(2);
 const bestRounds = table([
   ['best rounds', 'records/s', '', 'CPU µs per record', '', 'warm-up rounds', 'compilers'],

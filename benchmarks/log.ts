@@ -1,13 +1,10 @@
 /**
- * Compares a partition log with the system calls that it uses:
- *
- *     node benchmarks/log.ts [rounds]
+ * Compares a partition log with the system calls that it uses.
  *
  * All files are in the temporary directory and in the page cache, so reads and recovery measure the processor and not
  * the disk. Prints a table and a JSON line.
  */
-import { mkdtempDisposableSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { logOutput } from './deprecated.ts';
 import { appendComparison, type AppendShape, type PreparedComparison } from './log/append-comparison.ts';
@@ -15,6 +12,8 @@ import { closeLog } from './log/log-under-test.ts';
 import { readComparison } from './log/read-comparison.ts';
 import { cleanOpen, type CleanOpenResult, recoveryComparison, type RecoveryResult } from './log/start-comparison.ts';
 import { percent, printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 export interface LogReport {
   readonly benchmark: 'log';
@@ -27,7 +26,6 @@ export interface LogReport {
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
-const DEFAULT_ROUNDS = 9;
 
 const APPENDS: readonly AppendShape[] = [
   { batchBytes: KIB, batchesPerTurn: 1, durability: 'page cache' },
@@ -40,7 +38,7 @@ const APPENDS: readonly AppendShape[] = [
 ];
 
 async function run(rounds: number): Promise<LogReport> {
-  using folder = mkdtempDisposableSync(`${tmpdir()}/seatlog-log-benchmark-`);
+  using folder = temporaryFolder('log-benchmark');
   const directory = folder.path;
   const comparisons: ComparisonResult[] = [];
   const measure = async ({ comparison, log, dispose }: PreparedComparison): Promise<void> => {
@@ -82,7 +80,5 @@ function formatReport({ comparisons, recoveries, cleanOpens }: LogReport): strin
   return lines.join('\n');
 }
 
-if (import.meta.main) {
-  const report = await run(Number(process.argv[2] ?? DEFAULT_ROUNDS));
-  printReport(formatReport(report), logOutput(report));
-}
+const report = await run(readArguments('log').rounds);
+printReport(formatReport(report), logOutput(report));

@@ -3,7 +3,7 @@
  *
  *     npm run bench -- [name] [options]
  *
- * Without a name, runs all benchmarks except those in `ONLY_BY_NAME`. First prints the commit, the machine and the Node.js
+ * Without a name, runs all benchmarks except those with `onlyByName`. First prints the commit, the machine and the Node.js
  * version. Each benchmark ends with a JSON line. The exit code is 1 if one failed.
  */
 import { spawnSync } from 'node:child_process';
@@ -11,42 +11,11 @@ import os from 'node:os';
 import path from 'node:path';
 import { describeMachine, fingerprint } from '@seatlog/load-tests';
 import { replicationExperiment } from './deprecated.ts';
+import { refuse } from './runner/arguments.ts';
+import { type Benchmark, BENCHMARKS, summaryOf, usageOf } from './runner/catalogue.ts';
 
-const benchmarks = [
-  'yardstick',
-  'codec',
-  'log',
-  'compaction',
-  'broker',
-  'classic',
-  'sdk',
-  'transactions',
-  'rebalance',
-  'followers',
-  'kafka',
-  'accounting',
-  'footprint',
-  'database',
-  'route',
-  'overload',
-  'apis',
-  'scale-out',
-  'order-cost',
-  'idle',
-  'old-sales',
-  'backlog',
-  'soak',
-  'provider',
-  'settlement',
-  'generator',
-  'web',
-  'halls',
-  'planner',
-  'start',
-  'figures',
-] as const;
-/** These need Java or root, or rewrite the docs. */
-const ONLY_BY_NAME = new Set(['kafka', 'scale-out', 'apis', 'figures']);
+const benchmarks: readonly [string, Benchmark][] = Object.entries(BENCHMARKS);
+const names = Object.keys(BENCHMARKS);
 
 function printMachine(): void {
   console.log(`${describeMachine(fingerprint())}, ${new Date().toISOString()}`);
@@ -63,25 +32,29 @@ function runBenchmark(name: string, options: readonly string[]): boolean {
   return result.status === 0;
 }
 
-function isKnown(name: string): name is (typeof benchmarks)[number] {
-  return (benchmarks as readonly string[]).includes(name);
+function printHelp(): void {
+  console.log('npm run bench -- [name] [options]\n');
+  const line = (name: string, text: string): void => console.log(`  ${name.padEnd(14)}${text}`);
+  for (const [name, benchmark] of benchmarks) {
+    line(name, summaryOf(benchmark));
+    if (usageOf(benchmark) !== '') line('', usageOf(benchmark));
+  }
+  line('replication', 'deprecated: runs seatlog lab run acks-price');
 }
 
 const [first, ...options] = process.argv.slice(2);
 if (first === '--help' || first === '-h') {
-  const names = [...benchmarks, 'replication  deprecated: runs seatlog lab run acks-price'];
-  console.log(`npm run bench -- [name] [options]\n\n${names.map((name) => `  ${name}`).join('\n')}`);
+  printHelp();
   process.exit(0);
 }
 if (first === 'replication') {
   const args = ['run', '--silent', 'lab', '--', ...replicationExperiment(options)];
   process.exit(spawnSync('npm', args, { stdio: 'inherit' }).status ?? 1);
 }
-if (first !== undefined && !isKnown(first)) {
-  console.error(`Unknown benchmark ${first}. Available: ${benchmarks.join(', ')}.`);
-  process.exit(2);
-}
+if (first !== undefined && !names.includes(first))
+  refuse(`Unknown benchmark ${first}. Available: ${names.join(', ')}.`);
 printMachine();
-const selected = first === undefined ? benchmarks.filter((name) => !ONLY_BY_NAME.has(name)) : [first];
+const selected =
+  first === undefined ? benchmarks.flatMap(([name, { onlyByName }]) => (onlyByName ? [] : name)) : [first];
 const outcomes = selected.map((name) => runBenchmark(name, options));
 process.exitCode = outcomes.every(Boolean) ? 0 : 1;

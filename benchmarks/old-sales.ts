@@ -1,7 +1,5 @@
 /**
- * What a season of events and the orders of past ones cost a shop, beside a new shop with one event:
- *
- *     npm run bench -- old-sales [--orders 1000000] [--events 1000] [--sold 100] [--rounds 3] [--keep FOLDER]
+ * What a season of events and the orders of past ones cost a shop, beside a new shop with one event.
  *
  * Each event of the season has 2,000 seats, of which `--sold` are sold. Building the database takes minutes, so `--keep`
  * leaves it in a folder for the next run.
@@ -9,18 +7,17 @@
  * Both shops run side by side, with the seat projector and the console, and take turns. CPU time is that of all their
  * processes, including PostgreSQL. Requires Linux.
  */
-import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { auditShop } from '@seatlog/audit';
 import { orderNumberOf } from '@seatlog/booking';
 import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { until } from '@seatlog/local-stack';
-import { parseInteger } from '@seatlog/runtime';
 import { residentBytes } from './footprint/resident-memory.ts';
 import { median, printReport, table, thousands, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat, takeTurns } from './runner/rounds.ts';
 import { measureTurn } from './sale/cost-per-order.ts';
-import { SEATS_PER_EVENT, startShopWith } from './sale/old-shop.ts';
+import { startShopWith } from './sale/old-shop.ts';
 import type { Sale } from './sale/sale.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
@@ -36,19 +33,7 @@ const IDLE_SECONDS = 10;
 
 type Figures = Readonly<Record<string, number>>;
 
-const { values } = parseArgs({
-  options: {
-    orders: { type: 'string', default: '1000000' },
-    events: { type: 'string', default: '1000' },
-    sold: { type: 'string', default: '100' },
-    rounds: { type: 'string', default: '3' },
-    keep: { type: 'string' },
-  },
-});
-const orders = parseInteger(values.orders, { min: 1, max: 10_000_000 });
-const events = parseInteger(values.events, { min: 1, max: 1000 });
-const sold = parseInteger(values.sold, { min: 0, max: SEATS_PER_EVENT });
-const rounds = parseInteger(values.rounds, { min: 1, max: 20 });
+const { orders, events, sold, rounds, keep } = readArguments('old-sales');
 
 /** Includes this process, which runs the audit. */
 async function cpuMsOf(sale: Sale, work: () => Promise<unknown>): Promise<number> {
@@ -145,25 +130,23 @@ async function measureStart(sale: Sale): Promise<Figures> {
 
 const options = { seats: (rounds + 1) * RATE * SECONDS, seatMap: true, console: {} };
 using temporary = temporaryFolder('old-sales');
-const folder = path.resolve(process.env['INIT_CWD'] ?? '.', values.keep ?? temporary.path);
+const folder = keep ?? temporary.path;
 // The event of the benchmark is one of the season.
 await using old = await startShopWith({ events: events - 1, sold, orders }, folder, options);
 await using empty = await startShopWith({ events: 0, sold: 0, orders: 0 }, folder, options);
 
-function inTurns(measure: (sale: Sale) => Promise<Figures>): Promise<Figures[][]> {
-  return Array.fromAsync({ length: rounds }, async (_, round) =>
-    round % 2 === 0 ? [await measure(empty), await measure(old)] : [await measure(old), await measure(empty)].reverse(),
-  );
+function inBothShops(measure: (sale: Sale) => Promise<Figures>): Promise<Figures[][]> {
+  return repeat(rounds, (round) => takeTurns([empty, old], round, measure));
 }
 
 await untilQuiet(old);
 // The first sale only warms the shops up.
 for (const sale of [old, empty]) await measureSelling(sale);
 const measurements = [
-  await inTurns(measureSelling),
-  await inTurns(measureSearches),
+  await inBothShops(measureSelling),
+  await inBothShops(measureSearches),
   [await Promise.all([empty, old].map(measureIdle))],
-  await inTurns(measureStart),
+  await inBothShops(measureStart),
 ];
 const rows = measurements.flatMap((pairs) =>
   Object.keys(pairs[0]?.[0] ?? {}).map((name) => {

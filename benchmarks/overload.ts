@@ -1,21 +1,16 @@
 /**
- * Offers 2 and 10 times the orders that a booking API can handle:
- *
- *     npm run bench -- overload [other checkout] [--cpu 0.2] [--seconds 15] [--connections 512]
+ * Offers 2 and 10 times the orders that a booking API can handle.
  *
  * The API is limited to a share of one CPU, so that it is the bottleneck, and the generator can exceed it tenfold.
  * Orders that find no free connection within a second are not sent, as behind a proxy with a limit of connections.
  *
- *     npm run bench -- overload --crowd [--seconds 15]
- *
- * sends crowds of four sizes to the whole shop instead, without a limit. Each buyer has a connection of their own, sends one
- * order, and waits for up to ten seconds. The same crowds then go to the minimal sale, which shows what this machine allows.
+ * `--crowd` sends crowds of four sizes to the whole shop instead, without a limit. Each buyer has a connection of their own,
+ * sends one order, and waits for up to ten seconds. The same crowds then go to the minimal sale, which shows what this
+ * machine allows.
  */
-import path from 'node:path';
-import { parseArgs } from 'node:util';
-import { parseInteger } from '@seatlog/runtime';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
 import { crowdRows, measureCrowds } from './sale/crowds.ts';
 import { startSale } from './sale/sale.ts';
@@ -30,22 +25,9 @@ const RECOVERY_SECONDS = 5;
 /** The rate of normal operation, as a share of the peak. */
 const CALM_SHARE = 0.4;
 
-const { values, positionals } = parseArgs({
-  options: {
-    crowd: { type: 'boolean', default: false },
-    cpu: { type: 'string', default: '0.2' },
-    connections: { type: 'string', default: '512' },
-    seconds: { type: 'string', default: '15' },
-  },
-  allowPositionals: true,
-});
-const share = Number(values.cpu);
-const seconds = Number(values.seconds);
-if (!(share > 0 && share <= 1 && seconds >= 1)) throw new Error('--cpu must be in (0, 1], and --seconds at least 1');
-const connections = parseInteger(values.connections, { min: 1, max: 20_000 });
-const checkout = positionals[0] && path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
+const { checkout, crowd, cpu: share, seconds, connections } = readArguments('overload');
 
-if (values.crowd) {
+if (crowd) {
   const report = await measureCrowds(seconds);
   printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
   process.exit();

@@ -2,8 +2,6 @@
  * Compares the forecasts of the capacity planner with real sales, like `seatlog plan --check --calibrate`, but with one
  * calibration for all of them.
  *
- *     node benchmarks/planner.ts [repeats]
- *
  * Each repeat takes about 14 minutes. Requires Linux.
  */
 import {
@@ -16,6 +14,7 @@ import {
   labSales,
 } from '@seatlog/load-tests';
 import { printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 
 const SALES = [
   { buyers: 9000, seats: 20_000, seconds: 30, waitingRoom: false },
@@ -23,7 +22,7 @@ const SALES = [
   { buyers: 6000, seats: 5000, seconds: 30, waitingRoom: true },
   { buyers: 20_000, seats: 5000, seconds: 60, waitingRoom: true },
 ];
-const [repeats = 1] = process.argv.slice(2).map(Number);
+const { repeats } = readArguments('planner');
 
 function comparisonText({ forecast, measured, error }: Check['p99Ms']): string {
   return `${forecast.toFixed(0)} / ${measured.toFixed(0)} (${error > 0 ? '+' : ''}${formatPercent(error)})`;

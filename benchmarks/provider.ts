@@ -1,18 +1,16 @@
 /**
- * Sells through the Stripe adapter and the simulated provider:
- *
- *     npm run bench -- provider [latency|limit|queue] [--rate 250] [--seconds 8] [--buyers 20000]
+ * Sells through the Stripe adapter and the simulated provider.
  *
  * `latency` offers the same orders to an instant provider and to one of 2 s in turns, while other buyers choose seats.
  * `limit` sends a crowd through the waiting room to a provider that allows 25 requests per second.
  * `queue` sends that crowd to a provider of 800 ms without a limit, and measures the orders behind the queue (L18).
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { median, percent, printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';
 
 const SLOW_MS = 2000;
@@ -26,22 +24,8 @@ const ARRIVAL_SECONDS = 20;
 /** The first and the last seats are left out, because the queue has yet to open or has no seats to offer. */
 const STEADY = { from: 0.2, to: 0.8 };
 
-const { values, positionals } = parseArgs({
-  options: {
-    rate: { type: 'string', default: '250' },
-    seconds: { type: 'string', default: '8' },
-    buyers: { type: 'string', default: '20000' },
-  },
-  allowPositionals: true,
-});
-const rate = Number(values.rate);
-const seconds = Number(values.seconds);
-const buyers = Number(values.buyers);
-const PARTS = ['latency', 'limit', 'queue'];
-const parts = positionals.length > 0 ? positionals : PARTS;
-if (!(rate >= 1 && seconds >= 3 && buyers >= LIMIT.seats) || parts.some((part) => !PARTS.includes(part))) {
-  throw new Error(`Use latency, limit or queue, --rate from 1, --seconds from 3 and --buyers from ${LIMIT.seats}`);
-}
+const { parts, rate, seconds, buyers } = readArguments('provider');
+const isSelected = (part: (typeof parts)[number]): boolean => parts.length === 0 || parts.includes(part);
 
 /** Changes a basket while orders both arrive and complete, with either provider. Returns the sorted latencies, with Infinity for a failure. */
 async function chooseSeats(sale: Sale): Promise<readonly number[]> {
@@ -153,9 +137,9 @@ async function measureQueue() {
   return { text, result };
 }
 
-const latency = parts.includes('latency') ? await measureLatency() : null;
-const limit = parts.includes('limit') ? await measureLimit() : null;
-const queue = parts.includes('queue') ? await measureQueue() : null;
+const latency = isSelected('latency') ? await measureLatency() : null;
+const limit = isSelected('limit') ? await measureLimit() : null;
+const queue = isSelected('queue') ? await measureQueue() : null;
 printReport([latency, limit, queue].flatMap((part) => part?.text ?? []).join('\n\n'), {
   benchmark: 'provider',
   latency: latency?.result,

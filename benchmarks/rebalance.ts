@@ -1,23 +1,21 @@
 /**
  * Measures how long partitions are not consumed while a tenth member joins a group, with each protocol.
  *
- *     node benchmarks/rebalance.ts [rounds] [heartbeat interval in ms]
- *
  * Nine consumers share 30 partitions on one broker. A partition is paused from the `onRevoked` of one owner to the first
  * batch of the next. Nothing is committed, so each new owner finds a record. Prints medians and a JSON line.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, type ConsumerOptions, createClient } from '@seatlog/kafka-client';
 import { startBroker, until } from '@seatlog/local-stack';
 import { median, printReport, table, thousands } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat, takeTurns } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const MEMBERS = 10;
 const PARTITIONS = 30;
 const TOPIC = 'rebalance';
-const [rounds = 5, heartbeatIntervalMs = 500] = process.argv.slice(2).map(Number);
+const { rounds, heartbeatIntervalMs } = readArguments('rebalance');
 const PROTOCOLS: Readonly<Record<string, ConsumerOptions>> = {
   'classic, range': { assignors: ['range'], heartbeatIntervalMs },
   'classic, cooperative': { assignors: ['cooperative-sticky'], heartbeatIntervalMs },
@@ -81,7 +79,7 @@ async function measure(brokers: string, groupId: string, options: ConsumerOption
   return result;
 }
 
-using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-rebalance-'));
+using folder = temporaryFolder('rebalance');
 await using broker = await startBroker({
   dataDirectory: folder.path,
   properties: {
@@ -97,12 +95,13 @@ await client.producer().sendAll(
   Array.from({ length: PARTITIONS }, (_, partition) => ({ partition, value: 'x' })),
 );
 
-const results = [];
-for (let round = 0; round < rounds; round += 1) {
-  for (const [protocol, options] of Object.entries(PROTOCOLS)) {
-    results.push({ protocol, ...(await measure(broker.address, `${protocol} ${round}`, options)) });
-  }
-}
+const measured = await repeat(rounds, (round) =>
+  takeTurns(Object.entries(PROTOCOLS), round, async ([protocol, options]) => ({
+    protocol,
+    ...(await measure(broker.address, `${protocol} ${round}`, options)),
+  })),
+);
+const results = measured.flat();
 const figures = ['revoked', 'groupPauseMs', 'partitionPauseMs', 'durationMs'] as const;
 const rows = Array.from(
   Map.groupBy(results, ({ protocol }) => protocol),

@@ -1,8 +1,6 @@
 /**
  * Compares a reservation in the booking API with a raw Fastify route that makes the same Redis calls and produces the
- * same event:
- *
- *     node benchmarks/route.ts [rounds] [requests per measurement]
+ * same event.
  *
  * Runs the real processes with a real Redis and a real broker. Both servers receive the same requests, interleaved.
  * The result is the CPU time of the server process per request. Prints a table and a JSON line.
@@ -11,9 +9,10 @@ import { createRequire } from 'node:module';
 import { signSession } from '@seatlog/booking';
 import { until } from '@seatlog/local-stack';
 import { timed } from './broker/process-cpu.ts';
-import { afterWarmUp, medians } from './runner/rounds.ts';
 import { startRouteServers, type ServerUnderTest, TOKEN_SECRET } from './route/route-servers.ts';
 import { median, printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { afterWarmUp, medians } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 interface RouteMeasurement {
@@ -31,8 +30,6 @@ export interface RouteReport {
   readonly timesRaw: number;
 }
 
-const DEFAULT_ROUNDS = 7;
-const DEFAULT_REQUESTS = 3000;
 /** Seats for the requests that are sent before the sale is open. */
 const SPARE_SEATS = 500;
 const CONNECTIONS = 16;
@@ -97,8 +94,6 @@ function formatReport(report: RouteReport): string {
   ].join('\n');
 }
 
-if (import.meta.main) {
-  const [rounds = DEFAULT_ROUNDS, requests = DEFAULT_REQUESTS] = process.argv.slice(2).map(Number);
-  const report = await run(rounds, requests);
-  printReport(formatReport(report), report);
-}
+const { rounds, requests } = readArguments('route');
+const report = await run(rounds, requests);
+printReport(formatReport(report), report);

@@ -2,24 +2,22 @@
  * Sells a hall in the installation of docs/scaling.md#several-machines, with all its processes on this machine: three
  * booking APIs and two seat projectors behind infra/nginx, two workers, Apache Kafka and a Redis Cluster.
  *
- *     npm run bench -- scale-out [--fans 3000] [--seats 3000]
- *
  * When half of the seats are sold, one API is killed, and stays down. The exit code is 1 unless the hall sells out, the
  * audit passes, no fan gives up, and the places that this API has given out stay the same. Needs Linux, nginx, a JDK and
  * Maven. Kafka does not sync its writes.
  */
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { createClient } from '@seatlog/kafka-client';
 import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
 import { freePort, localUrl, startApp, startRedisCluster, until } from '@seatlog/local-stack';
-import { parseInteger, systemSleep } from '@seatlog/runtime';
+import { systemSleep } from '@seatlog/runtime';
 import { BookingApi, type ListedRow } from '@seatlog/shop-client';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { NODES, startKafka } from './kafka/clusters.ts';
 import { newestJdk } from './kafka/jdk.ts';
 import { startKafkaTools } from './kafka/kafka-tools.ts';
 import { printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { startNginx } from './sale/nginx.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
@@ -31,11 +29,7 @@ const WITNESSES = 20;
 const POLL_MS = 1000;
 const KAFKA_START_MS = 180_000;
 
-const { values } = parseArgs({
-  options: { fans: { type: 'string', default: '3000' }, seats: { type: 'string', default: '3000' } },
-});
-const fans = parseInteger(values.fans, { min: 1 });
-const seats = parseInteger(values.seats, { min: 1, max: 100_000 });
+const { fans, seats } = readArguments('scale-out');
 
 await using resources = new AsyncDisposableStack();
 const folder = resources.use(temporaryFolder('scale-out')).path;

@@ -2,11 +2,9 @@
  * Compares this client with kafkajs and @platformatic/kafka. Each client runs in its own process, interleaved. Prints
  * the best round of each and their ratios, so that slow rounds of a peer cannot flatter this client.
  *
- *     node benchmarks/sdk.ts [rounds] [seconds] [shape,shape,...] [stub|<host:port>]
- *
- * `stub` (the default) is a stub broker, so that only the clients are measured. A real broker must create topics
- * automatically, and only the produce shapes run. All clients use acks=1. `seatlog-idempotent` is this client with its
- * defaults (acks=all, idempotent). Prints a table and a JSON line.
+ * `shapes` is a list with commas. The target `stub` is a stub broker, so that only the clients are measured. A real broker
+ * (`host:port`) must create topics automatically, and only the produce shapes run. All clients use acks=1.
+ * `seatlog-idempotent` is this client with its defaults (acks=all, idempotent). Prints a table and a JSON line.
  *
  * Sequential sends are limited by the round trip between two processes, and large batches by copying in the kernel. To
  * compare two commits, run `seatlog lab run --level bench --script 'sdk 3 1'` on each, and then `seatlog lab compare`.
@@ -15,7 +13,9 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startChild } from './broker/child.ts';
-import { table } from './runner/report.ts';
+import { printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { inTurns } from './runner/rounds.ts';
 import type { RunResult } from './sdk/measured-run.ts';
 import { CLIENTS, SHAPES, type ClientName, type ShapeName } from './sdk/shapes.ts';
 
@@ -55,8 +55,6 @@ export interface SdkReport {
   } | null;
 }
 
-const DEFAULT_ROUNDS = 3;
-const DEFAULT_SECONDS = 2;
 const RUN_TIMEOUT_MS = 120_000;
 const MEASURED_RUN = fileURLToPath(new URL('sdk/measured-run.ts', import.meta.url));
 const STUB_BROKER = fileURLToPath(new URL('sdk/stub-broker.ts', import.meta.url));
@@ -70,16 +68,16 @@ export async function run(
 ): Promise<SdkReport> {
   await using stubBroker = brokers === 'stub' ? await startChild([STUB_BROKER]) : null;
   const address = stubBroker === null ? brokers : `127.0.0.1:${stubBroker.port}`;
-  const results = new Map<string, RunResult[]>();
-  for (let round = 0; round < rounds; round++) {
-    for (const shape of shapes) {
-      for (const contender of contendersFor(shape)) {
-        const key = `${shape} ${contender}`;
-        results.set(key, [...(results.get(key) ?? []), await measure(contender, shape, address, seconds)]);
-      }
-    }
-  }
-  const reports = shapes.map((shape) => report(shape, (contender) => results.get(`${shape} ${contender}`) ?? []));
+  const subjects = shapes.flatMap((shape) => contendersFor(shape).map((contender) => ({ shape, contender })));
+  const results = await inTurns(subjects, rounds, ({ shape, contender }) =>
+    measure(contender, shape, address, seconds),
+  );
+  const reports = shapes.map((shape) =>
+    report(
+      shape,
+      (contender) => results.find((one) => one.shape === shape && one.contender === contender)?.turns ?? [],
+    ),
+  );
   return {
     benchmark: 'sdk',
     node: process.version,
@@ -174,19 +172,19 @@ export function formatReport(sdk: SdkReport): string {
 }
 
 if (import.meta.main) {
-  const [rounds, seconds, shapes, target = 'stub'] = process.argv.slice(2);
+  const { rounds, seconds, shapes, target } = readArguments('sdk');
   // `answering` is the deprecated name of the stub broker.
   const brokers = target === 'answering' ? 'stub' : target;
-  const requestedShapes = shapes === undefined || shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
+  const requestedShapes = shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
   // Only the stub broker has endless topics to consume.
   const names = (requestedShapes as ShapeName[]).filter(
     (name) => brokers === 'stub' || SHAPES[name].type === 'produce',
   );
-  const sdk = await run(Number(rounds ?? DEFAULT_ROUNDS), Number(seconds ?? DEFAULT_SECONDS), names, brokers);
-  console.log(formatReport(sdk));
+  const sdk = await run(rounds, seconds, names, brokers);
+  const lines = [formatReport(sdk)];
   if (sdk.batching !== null) {
     const { batched, singles, ratio } = sdk.batching;
-    console.log(`batches of 1000 x 100 B: ${batched} records/s, one at a time: ${singles} records/s: ${ratio}x`);
+    lines.push(`batches of 1000 x 100 B: ${batched} records/s, one at a time: ${singles} records/s: ${ratio}x`);
   }
-  console.log(JSON.stringify(sdk));
+  printReport(lines.join('\n'), sdk);
 }

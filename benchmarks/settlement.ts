@@ -1,14 +1,11 @@
 /**
- * Drains a backlog of confirmed orders through a slow payment provider, mail server or database:
- *
- *     npm run bench -- settlement [provider|mail|database] [--delay 2000] [--rounds 6] [--concurrency 50]
+ * Drains a backlog of confirmed orders through a slow payment provider, mail server or database.
  *
  * Fulfilment is stopped while the orders are placed. The backlog is `--rounds` times the work that runs at once. The
  * limit is that concurrency divided by the delay. In the database, the delay applies to each change of a payment's row.
  */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { parseArgs } from 'node:util';
 import { audit, collectFacts, waitUntilIdle } from '@seatlog/audit';
 import { until } from '@seatlog/local-stack';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
@@ -16,6 +13,7 @@ import { startTicketing } from '@seatlog/ticketing-stack';
 import pg from 'pg';
 import { SMTPServer } from 'smtp-server';
 import { percent, printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const PARTS = ['provider', 'mail', 'database'];
@@ -26,21 +24,8 @@ const MIN_SHARE = 0.8;
 const SEATS_PER_ROW = 50;
 const WAIT = { timeoutMs: 3_600_000, intervalMs: 50 };
 
-const { values, positionals } = parseArgs({
-  options: {
-    delay: { type: 'string', default: '2000' },
-    rounds: { type: 'string', default: '6' },
-    concurrency: { type: 'string', default: '50' },
-  },
-  allowPositionals: true,
-});
-const delayMs = Number(values.delay);
-const rounds = Number(values.rounds);
-const concurrency = Number(values.concurrency);
-const parts = positionals.length > 0 ? positionals : PARTS;
-if (!(delayMs >= 1 && rounds >= 1 && concurrency >= 1) || parts.some((part) => !PARTS.includes(part))) {
-  throw new Error('Use provider, mail or database, and --delay, --rounds and --concurrency from 1');
-}
+const { parts: named, delay: delayMs, rounds, concurrency } = readArguments('settlement');
+const parts = named.length > 0 ? named : PARTS;
 const ordersOf = (part: string): number => rounds * ({ provider: concurrency, mail: MAIL_CONNECTIONS }[part] ?? 1);
 
 await using resources = new AsyncDisposableStack();

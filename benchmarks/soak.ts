@@ -1,17 +1,14 @@
 /**
  * Sells at a constant rate through the simulated provider with 800 ms per call, then audits the money and reports how the
- * memory of each process has grown:
- *
- *     npm run bench -- soak [duration, default 2m] [--rate 200]
+ * memory of each process has grown.
  *
  * Use half the rate that `seatlog load --find-limit` finds, and 1h before a release. Requires Linux.
  */
-import { parseArgs } from 'node:util';
 import { auditShop, waitUntilIdle } from '@seatlog/audit';
 import { procNumber } from '@seatlog/load-tests/engine/machine/process-cpu';
 import { configureSimulator } from '@seatlog/payments';
-import { parseDuration, parseInteger } from '@seatlog/runtime';
 import { printReport, table, thousands } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
 import { startSale } from './sale/sale.ts';
 
 const PROVIDER_MS = 800;
@@ -19,14 +16,8 @@ const STEP_SECONDS = 10;
 /** A step that does not fit into an event leaves its last seats unsold. */
 const SPARE_SEATS = 1.25;
 
-const { values, positionals } = parseArgs({
-  options: { rate: { type: 'string', default: '200' } },
-  allowPositionals: true,
-});
-const rate = parseInteger(values.rate, { min: 1, max: 2000 });
-const steps = Math.ceil(
-  parseDuration(positionals[0] ?? '2m', { unit: 's', min: 40_000, max: 86_400_000 }) / 1000 / STEP_SECONDS,
-);
+const { duration: durationMs, rate } = readArguments('soak');
+const steps = Math.ceil(durationMs / 1000 / STEP_SECONDS);
 
 const seats = Math.ceil(rate * steps * STEP_SECONDS * SPARE_SEATS);
 await using sale = await startSale({ seats, paymentSimulator: { latencyMs: PROVIDER_MS } });

@@ -1,31 +1,23 @@
 /**
- * Time until the installed package is ready: `npm run bench -- start [other checkout]`. The other checkout, which must be
- * installed, starts its demo in turns with the package's. The first round creates the data and is not counted.
+ * Time until the installed package is ready. Another checkout, which must be installed, starts its demo in turns with the
+ * package's. The first round creates the data and is not counted.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
-import { parseArgs } from 'node:util';
 import { repositoryRoot } from '@seatlog/local-stack';
-import { parseInteger } from '@seatlog/runtime';
 import { median, printReport, table, times } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { inTurns } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const MAX_UP_SECONDS = 5;
 const MAX_DEMO_RATIO = 0.7;
 const TIMEOUT_MS = 180_000;
 
-const { values, positionals } = parseArgs({
-  options: { rounds: { type: 'string', default: '3' } },
-  allowPositionals: true,
-});
-const rounds = parseInteger(values.rounds, { min: 1, max: 100 });
-const other = positionals[0] === undefined ? null : path.resolve(process.env['INIT_CWD'] ?? '.', positionals[0]);
+const { checkout: other, rounds } = readArguments('start');
 
-using project = fs.mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-start-'));
-// As root, PostgreSQL runs as another user.
-fs.chmodSync(project.path, 0o755);
+using project = temporaryFolder('start');
 // Each subject uses its own compile cache.
 const env = { ...process.env, NODE_COMPILE_CACHE: undefined, INIT_CWD: undefined };
 
@@ -57,25 +49,19 @@ async function secondsUntilReady(args: readonly string[]): Promise<number> {
 
 npm('install', '--prefer-offline', `./${npm('pack', repositoryRoot).trim().split('\n').at(-1)}`);
 const seatlog = path.join(project.path, 'node_modules/.bin/seatlog');
-const subject = (name: string, ...args: string[]) => ({ name, args, seconds: [] as number[] });
-const up = subject('seatlog up --brokers 3', seatlog, 'up', '--brokers', '3', '--port', '0');
-const demo = subject('seatlog demo', seatlog, 'demo');
 const otherData = path.join(project.path, 'other');
-const otherDemo =
-  other === null
-    ? null
-    : subject(`demo of ${other}`, path.join(other, 'scripts/bootstrap.mjs'), 'demo', '--data', otherData);
-const subjects = [up, demo, ...(otherDemo === null ? [] : [otherDemo])];
+const commands = [
+  { name: 'seatlog up --brokers 3', args: [seatlog, 'up', '--brokers', '3', '--port', '0'] },
+  { name: 'seatlog demo', args: [seatlog, 'demo'] },
+];
+if (other !== undefined)
+  commands.push({ name: `demo of ${other}`, args: [`${other}/scripts/bootstrap.mjs`, 'demo', '--data', otherData] });
+const measured = await inTurns(commands, rounds, ({ args }) => secondsUntilReady(args), 1);
+const subjects = measured.map(({ name, turns }) => ({ name, seconds: turns }));
 
-for (let round = 0; round <= rounds; round += 1) {
-  for (const { args, seconds } of round % 2 === 0 ? subjects : subjects.toReversed()) {
-    const took = await secondsUntilReady(args);
-    if (round > 0) seconds.push(took);
-  }
-}
-
+const [, demo, otherDemo = null] = subjects;
 const ratio =
-  otherDemo && median(otherDemo.seconds.map((seconds, round) => (demo.seconds[round] ?? Number.NaN) / seconds));
+  otherDemo && median(otherDemo.seconds.map((seconds, round) => (demo?.seconds[round] ?? Number.NaN) / seconds));
 const rows = subjects.map(({ name, seconds }) => [
   name,
   ...[median(seconds), Math.min(...seconds), Math.max(...seconds)].map((value) => value.toFixed(1)),
@@ -83,5 +69,5 @@ const rows = subjects.map(({ name, seconds }) => [
 printReport(
   `${table([['seconds until ready', 'median', 'fastest', 'slowest'], ...rows])}
   Limit of up: ${MAX_UP_SECONDS} s.${ratio === null ? '' : ` Demo: ${times(ratio)} the other's time, limit ${times(MAX_DEMO_RATIO)}.`}`,
-  { subjects: subjects.map(({ name, seconds }) => ({ name, seconds })), ratio },
+  { subjects, ratio },
 );

@@ -1,23 +1,21 @@
 /**
  * Measures the price of a transaction by its size, compared with idempotent sends and with kafkajs.
  *
- *     node benchmarks/transactions.ts [rounds] [host:port]
- *
  * One producer writes records of 100 bytes to one partition with acks=all, and waits for each commit. Without an
  * address, it starts one broker, which acknowledges from the page cache. Prints tables and a JSON line.
  */
-import { mkdtempDisposableSync } from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
 import { startBroker } from '@seatlog/local-stack';
 import { Kafka, logLevel } from 'kafkajs';
 import { compare, formatComparison } from './runner/comparison.ts';
+import { printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const SIZES = [1, 10, 100, 1000];
-const [rounds = '15', address] = process.argv.slice(2);
+const { rounds, address } = readArguments('transactions');
 
-using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-transactions-'));
+using folder = temporaryFolder('transactions');
 await using broker = address === undefined ? await startBroker({ dataDirectory: folder.path }) : null;
 const brokers = broker?.address ?? address ?? '';
 await using client = createClient({ brokers });
@@ -49,12 +47,7 @@ for (const size of SIZES) {
     { name: 'idempotent send', work: async () => (await idempotent.sendAll(topic, messages)).count },
     { name: 'transaction of kafkajs', work: withKafkajs },
   ];
-  const result = await compare(
-    { title: `${size} per commit`, unit: 'records', unitsPerCall: size, subjects },
-    Number(rounds),
-  );
-  console.log(`${formatComparison(result)}\n`);
-  results.push(result);
+  results.push(await compare({ title: `${size} per commit`, unit: 'records', unitsPerCall: size, subjects }, rounds));
 }
 await kafkajs.disconnect();
-console.log(JSON.stringify({ benchmark: 'transactions', results }));
+printReport(results.map(formatComparison).join('\n\n'), { benchmark: 'transactions', results });

@@ -1,7 +1,5 @@
 /**
- * Measures the shop's pages in Chromium, with simulated servers, and then the real seat projector with 1,000 viewers:
- *
- *     node benchmarks/web.ts [repeats] [seconds per measurement]
+ * Measures the shop's pages in Chromium, with simulated servers, and then the real seat projector with 1,000 viewers.
  *
  * Frame rates depend on the machine, so the report contains the rate of the same page at rest. Prints a table and a
  * JSON line.
@@ -10,6 +8,8 @@ import { buildApps } from '@seatlog/local-stack';
 import { createPlan, galaPlan } from '@seatlog/web/testing';
 import { launchChromium } from '@seatlog/test-services/chromium';
 import { median, percent, printReport, table } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat } from './runner/rounds.ts';
 import { type ChangesMeasurement, measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
 import { measureViewers } from './web/viewers.ts';
 
@@ -19,21 +19,18 @@ interface Round extends ChangesMeasurement {
   readonly zoomMsPerFrame: number;
 }
 
-const [repeats = 5, seconds = 5] = process.argv.slice(2).map(Number);
+const { repeats, seconds } = readArguments('web');
 
 await buildApps(AbortSignal.timeout(600_000), () => {});
 const browser = await launchChromium();
 const large = createPlan('arena', 20, 25, 40);
 const medium = createPlan('hall', 5, 10, 40);
-const rounds: Round[] = [];
-for (let round = 0; round < repeats; round += 1) {
-  rounds.push({
-    firstPaintMs: await measureFirstPaint(browser, galaPlan, 'loopback'),
-    firstPaintOnPhoneMs: await measureFirstPaint(browser, galaPlan, 'phone'),
-    ...(await measureChanges(browser, medium, seconds)),
-    zoomMsPerFrame: await measureZoom(browser, large),
-  });
-}
+const rounds: Round[] = await repeat(repeats, async () => ({
+  firstPaintMs: await measureFirstPaint(browser, galaPlan, 'loopback'),
+  firstPaintOnPhoneMs: await measureFirstPaint(browser, galaPlan, 'phone'),
+  ...(await measureChanges(browser, medium, seconds)),
+  zoomMsPerFrame: await measureZoom(browser, large),
+}));
 await browser.close();
 const of = (name: keyof Round): number => median(rounds.map((round) => round[name]));
 const report = {

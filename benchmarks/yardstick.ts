@@ -1,15 +1,15 @@
 /**
- * The speed of the machine, as the CPU time of a bare Fastify route that reads and returns JSON:
- *
- *     npm run bench -- yardstick
+ * The speed of the machine, as the CPU time of a bare Fastify route that reads and returns JSON.
  *
  * Other figures scale roughly with it, so it shows what they would be on another machine.
  */
 import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 import { startChild } from './broker/child.ts';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { timed } from './broker/process-cpu.ts';
 import { median, printReport } from './runner/report.ts';
+import { readArguments } from './runner/arguments.ts';
+import { repeat } from './runner/rounds.ts';
 
 const WARM_UP_ROUNDS = 2;
 const ROUNDS = 9;
@@ -22,22 +22,17 @@ const REQUEST = {
   body: JSON.stringify({ userId: 'ann', seats: ['gala:A-1-1'], payment: { method: 'card', cardToken: 'tok_ok' } }),
 } as const;
 
-const server = await startChild([fileURLToPath(new URL('./route/echo-server.ts', import.meta.url))]);
+readArguments('yardstick');
+await using server = await startChild([fileURLToPath(new URL('./route/echo-server.ts', import.meta.url))]);
 const pool = new Pool(`http://127.0.0.1:${server.port}`, { connections: CONNECTIONS });
 const send = async (): Promise<void> => {
   for (let sent = 0; sent < REQUESTS_PER_CONNECTION; sent += 1) await (await pool.request(REQUEST)).body.dump();
 };
-const micros: number[] = [];
-try {
-  for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round += 1) {
-    const before = cpuNanoseconds(server.processId);
-    await Promise.all(Array.from({ length: CONNECTIONS }, send));
-    if (round >= 0)
-      micros.push((cpuNanoseconds(server.processId) - before) / 1000 / CONNECTIONS / REQUESTS_PER_CONNECTION);
-  }
-} finally {
-  await Promise.all([pool.close(), server.stop()]);
-}
+const measure = async (): Promise<number> => {
+  const { cpuMicros } = await timed([server.processId], () => Promise.all(Array.from({ length: CONNECTIONS }, send)));
+  return cpuMicros / CONNECTIONS / REQUESTS_PER_CONNECTION;
+};
+const micros = await repeat(ROUNDS, measure, WARM_UP_ROUNDS).finally(() => pool.close());
 const cpuMicros = median(micros);
 const min = Math.min(...micros);
 const max = Math.max(...micros);

@@ -4,6 +4,7 @@
  * machine, CPU time is more stable than the rate.
  */
 import { median, table, thousands, times } from './report.ts';
+import { inTurns } from './rounds.ts';
 
 export interface Subject {
   readonly name: string;
@@ -47,18 +48,9 @@ const TURN_MS = 100;
 
 export async function compare(comparison: Comparison, rounds: number): Promise<ComparisonResult> {
   const { title, unit, unitsPerCall, subjects } = comparison;
-  const measurements = subjects.map((): Measurement[] => []);
-  // Round 0 warms up.
-  for (let round = 0; round <= rounds; round += 1) {
-    for (let position = 0; position < subjects.length; position += 1) {
-      const index = (position + round) % subjects.length;
-      const measurement = await measure(subjects[index] as Subject, unitsPerCall);
-      if (round > 0) measurements[index]?.push(measurement);
-    }
-  }
-  const [first = []] = measurements;
-  const rows = subjects.map(({ name }, index): ComparisonRow => {
-    const own = measurements[index] ?? [];
+  const measured = await inTurns(subjects, rounds, (subject) => measure(subject, unitsPerCall), 1);
+  const first = measured[0]?.turns ?? [];
+  const rows = measured.map(({ name, turns: own }): ComparisonRow => {
     const rates = own.map(({ rate }) => rate);
     return {
       subject: name,

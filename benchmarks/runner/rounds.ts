@@ -1,11 +1,48 @@
+/** How benchmarks repeat their measurements. Rounds are numbered from 0, and those that warm up have negative numbers. */
 import { median } from './report.ts';
 
-/** Runs one round to warm up, and returns the results of the others. */
-export async function afterWarmUp<Result>(rounds: number, measure: () => Promise<Result>): Promise<Result[]> {
-  await measure();
+/** Runs `warmUps` rounds first, and returns the results of the others. */
+export async function repeat<Result>(
+  rounds: number,
+  measure: (round: number) => Promise<Result>,
+  warmUps = 0,
+): Promise<Result[]> {
   const results: Result[] = [];
-  while (results.length < rounds) results.push(await measure());
+  for (let round = -warmUps; round < rounds; round += 1) results.push(await measure(round));
+  return results.slice(warmUps);
+}
+
+/** Runs one round to warm up, and returns the results of the others. */
+export function afterWarmUp<Result>(rounds: number, measure: (round: number) => Promise<Result>): Promise<Result[]> {
+  return repeat(rounds, measure, 1);
+}
+
+/**
+ * Measures each subject once, and returns the results in the order of the subjects. Another subject begins in each
+ * round, so that noise from other processes and a drift of the machine affect all of them.
+ */
+export async function takeTurns<Subject, Result>(
+  subjects: readonly Subject[],
+  round: number,
+  measure: (subject: Subject, round: number) => Promise<Result>,
+): Promise<Result[]> {
+  const entries = [...subjects.entries()];
+  const first = round % entries.length;
+  const results: Result[] = [];
+  for (const [index, subject] of [...entries.slice(first), ...entries.slice(0, first)])
+    results[index] = await measure(subject, round);
   return results;
+}
+
+/** Lets the subjects take turns for several rounds, and returns each subject with the results of its turns. */
+export async function inTurns<Subject, Result>(
+  subjects: readonly Subject[],
+  rounds: number,
+  measure: (subject: Subject, round: number) => Promise<Result>,
+  warmUps = 0,
+): Promise<(Subject & { readonly turns: Result[] })[]> {
+  const results = await repeat(rounds, (round) => takeTurns(subjects, round, measure), warmUps);
+  return subjects.map((subject, index) => ({ ...subject, turns: results.map((round) => round[index] as Result) }));
 }
 
 /** Returns the median of each figure over the rounds. */

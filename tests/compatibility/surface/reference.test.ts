@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { asyncApiDocument } from './asyncapi.ts';
+import { benchmarksPage } from './benchmarks-page.ts';
 import { composeFile, demoVariables, ignoredByCompose } from './passed-variables.ts';
 import {
   brokerConfigsPage,
@@ -16,6 +17,7 @@ import {
 
 it.each([
   ['docs/reference/asyncapi.yaml', asyncApiDocument],
+  ['docs/reference/benchmarks.md', benchmarksPage],
   ['docs/reference/broker-configs.md', brokerConfigsPage],
   ['docs/reference/commands.md', commandsPage],
   ['docs/reference/event-file.md', eventFilePage],
