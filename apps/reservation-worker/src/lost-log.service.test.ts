@@ -3,6 +3,7 @@ import { type PlacedOrder, reservationEvents, encodeAcceptance, signStatusToken 
 import {
   CatalogueRepository,
   ContactRepository,
+  LogLossRepository,
   MailRepository,
   OrderRepository,
   PaymentRepository,
@@ -45,7 +46,7 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
   const service = new LostLogService(
     positions,
     new CatalogueRepository(database),
-    orders,
+    new LogLossRepository(database),
     payments,
     seatLock,
     sync,

@@ -13,7 +13,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import {
   type AcceptedOrder,
   CatalogueRepository,
-  OrderRepository,
+  LogLossRepository,
   PaymentRepository,
   Sweep,
 } from '@seatlog/booking-database';
@@ -37,7 +37,7 @@ export class LostLogService {
   constructor(
     private readonly positions: PositionRepository,
     private readonly catalogue: CatalogueRepository,
-    private readonly orders: OrderRepository,
+    private readonly logLoss: LogLossRepository,
     private readonly payments: PaymentRepository,
     private readonly seatLock: SeatLock,
     private readonly seatLockSync: SeatLockSyncService,
@@ -54,9 +54,9 @@ export class LostLogService {
     const sweep = new Sweep(MAX_ORDERS_PER_TRANSACTION);
     await this.#rejectLostOrders(losses[0].noticedAt, sweep, signal);
     const payments = await sweep.include(this.payments.wakeUnsettledPayments(signal));
-    const refunds = await sweep.include(this.orders.requestMissingRefunds(this.configuration.PARTITION_KEY));
+    const refunds = await sweep.include(this.logLoss.requestMissingRefunds(this.configuration.PARTITION_KEY));
     const mails = await sweep.include(
-      this.orders.requestMissingMails((ids) => this.seatLock.contacts.read(ids), Date.now()),
+      this.logLoss.requestMissingMails((ids) => this.seatLock.contacts.read(ids), Date.now()),
     );
     signal.throwIfAborted();
     sweep.finish();
@@ -70,14 +70,14 @@ export class LostLogService {
     const suspects: AcceptedOrder[] = [];
     for await (const accepted of this.seatLock.acceptedOrders()) {
       signal.throwIfAborted();
-      suspects.push(...(await this.orders.findUnrecordedOrders(accepted)));
+      suspects.push(...(await this.logLoss.findUnrecordedOrders(accepted)));
     }
     const ends = await this.group.endOffsets(signal);
     while (!(await this.group.hasReached(ends, signal)) || !(await this.watch.isCurrent(signal)))
       await systemSleep(GROUP_POLL_MS, signal);
     const reject = async (part: readonly AcceptedOrder[]): Promise<void> => {
       const options = { readUntil: noticedAt.getTime(), now: Date.now(), keyType: this.configuration.PARTITION_KEY };
-      const { orderIds, seatUpdates } = await this.orders.rejectLostOrders(part, options);
+      const { orderIds, seatUpdates } = await this.logLoss.rejectLostOrders(part, options);
       if (orderIds.length > 0) this.logger.warn({ orderIds }, 'orders rejected that were only in the lost log');
       this.#rejected += orderIds.length;
       await this.seatLockSync.updateSeats(seatUpdates);

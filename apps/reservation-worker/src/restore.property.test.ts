@@ -28,6 +28,7 @@ import {
   seatReturnedEvents,
 } from '@seatlog/booking';
 import {
+  CancellationRepository,
   CatalogueRepository,
   ContactRepository,
   DeadLetterRepository,
@@ -72,6 +73,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
   await Promise.all([reset(), redis.flushdb()]);
   const { database } = fixture;
   const [orders, tickets] = [new OrderRepository(database), new TicketRepository(database)];
+  const cancellations = new CancellationRepository(database);
   const [catalogue, payments] = [new CatalogueRepository(database), new PaymentRepository(database)];
   const random = new SeededRandom(seed);
   const provider = failingProvider(() => random.below(2) === 0);
@@ -355,8 +357,8 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     },
     async cancelEvent() {
       const eventId = pick([...files.keys()])!;
-      await orders.cancelEvent(eventId);
-      await orders.cancelOrders(await orders.findLiveOrders(eventId), 'EVENT_CANCELLED');
+      await cancellations.cancelEvent(eventId);
+      await cancellations.cancelOrders(await cancellations.findLiveOrders(eventId), 'EVENT_CANCELLED');
     },
     /** No seat lock filters these orders, so they meet sold, blocked and removed seats. Some lack a record. */
     async order(onlySeatId?: string) {
@@ -394,7 +396,7 @@ async function runHistory(seed: number, steps: string[]): Promise<void> {
     },
     async cancelAsOperator() {
       const order = await liveOrder();
-      if (order !== undefined) await orders.cancelOrders([order.orderId], 'OPERATOR');
+      if (order !== undefined) await cancellations.cancelOrders([order.orderId], 'OPERATOR');
     },
     async rejectIncomplete() {
       await decideAll();

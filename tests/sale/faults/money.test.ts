@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { audit, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
-import { CatalogueRepository, OrderRepository, openDatabase } from '@seatlog/booking-database';
+import { CancellationRepository, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
 import { repositoryRoot, until } from '@seatlog/local-stack';
 import { readSimulator } from '@seatlog/payments';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
@@ -95,7 +95,7 @@ it(`P15: refunds each of ${orders} orders once, with buyers, a rate limit and ki
   await sell(eventId, journal);
   const database = openDatabase({ url: stack.endpoints.databaseUrl, applicationName: 'test' });
   onTestFinished(() => database.destroy());
-  const [catalogue, orderRepository] = [new CatalogueRepository(database), new OrderRepository(database)];
+  const [catalogue, cancellations] = [new CatalogueRepository(database), new CancellationRepository(database)];
   const amount = 4500 * (orders + Math.ceil(orders / 4));
   expect(JSON.parse(await cancelCommand(eventId, '--dry-run', '--json'))).toMatchObject({
     cancelled: false,
@@ -118,11 +118,7 @@ it(`P15: refunds each of ${orders} orders once, with buyers, a rate limit and ki
   const startedAt = performance.now();
   for (const [index, victim] of victims.entries()) {
     const done = (index * orders) / victims.length;
-    await until(
-      `${done} refunds`,
-      async () => (await orderRepository.readCancellation(eventId)).doneOrders > done,
-      WAIT,
-    );
+    await until(`${done} refunds`, async () => (await cancellations.readCancellation(eventId)).doneOrders > done, WAIT);
     await kill(stack, victim);
     await restartVictim(stack, victim);
   }

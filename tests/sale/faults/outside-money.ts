@@ -1,6 +1,6 @@
 /** Money that moves at the provider during a sale: refunds in its dashboard, and disputes. */
 import { audit, collectFacts, waitUntilIdle } from '@seatlog/audit';
-import { openDatabase, OrderRepository } from '@seatlog/booking-database';
+import { CancellationRepository, openDatabase } from '@seatlog/booking-database';
 import { until } from '@seatlog/local-stack';
 import type { SaleStack } from './sale-stack.ts';
 
@@ -29,7 +29,7 @@ export async function moveMoneyAtProvider(stack: SaleStack, eventId: string): Pr
   await post('/v1/refunds', { payment_intent: String(part?.['reference']), amount: '1000' });
   const database = openDatabase({ url: stack.endpoints.databaseUrl, applicationName: 'fault-test' });
   try {
-    await new OrderRepository(database).cancelOrders([String(part?.['order_id'])], 'OPERATOR');
+    await new CancellationRepository(database).cancelOrders([String(part?.['order_id'])], 'OPERATOR');
   } finally {
     await database.destroy();
   }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
+import { CancellationRepository, CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
@@ -70,7 +70,7 @@ it('E21: a blocked seat stays sold when Redis loses its data, and is blocked aga
   await api.catalogue.refresh();
   expect(await issue()).toMatchObject({ code: 'SEAT_TAKEN', seats: [{ state: 'SOLD' }] });
 
-  await new OrderRepository(stored.database).cancelOrders([orderId], 'OPERATOR');
+  await new CancellationRepository(stored.database).cancelOrders([orderId], 'OPERATOR');
   await api.reset();
   expect((await reserve(api.app, { seats: [BLOCKED] })).status).toBe(404);
   const next = await issue();

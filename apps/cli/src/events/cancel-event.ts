@@ -2,10 +2,10 @@
 import { createInterface } from 'node:readline/promises';
 import { formatMoney } from '@seatlog/booking';
 import {
-  OrderRepository,
-  PaymentRepository,
   type CancellationProgress,
+  CancellationRepository,
   isTransientDatabaseError,
+  PaymentRepository,
 } from '@seatlog/booking-database';
 import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
@@ -37,12 +37,12 @@ interface EventsCancelOutput extends CancellationProgress {
  */
 export function cancelEvent(context: Context, eventId: string, options: CancelOptions): Promise<void> {
   return withDatabase(findShop(options.data), async (database) => {
-    const orderRepository = new OrderRepository(database);
+    const cancellations = new CancellationRepository(database);
     const payments = new PaymentRepository(database);
     const event = await requireEvent(database, eventId);
     const { currency } = event;
     const money = (amount: number): string => formatMoney({ amount, currency });
-    let progress = await orderRepository.readCancellation(eventId);
+    let progress = await cancellations.readCancellation(eventId);
     let cancelled = (event.cancelledAt ?? null) !== null;
     const name = terminalText(performanceName(event));
     const plan = `Cancelling ${name} stops its sale, invalidates ${count(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${count(progress.orders, 'order')}.`;
@@ -50,10 +50,10 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
       if (!cancelled) {
         context.note(plan);
         if (options.yes !== true) await confirm(context, eventId);
-        await orderRepository.cancelEvent(eventId);
+        await cancellations.cancelEvent(eventId);
       }
       cancelled = true;
-      if (options.wait) progress = await follow(context, () => orderRepository.readCancellation(eventId));
+      if (options.wait) progress = await follow(context, () => cancellations.readCancellation(eventId));
     }
     const { orders, doneOrders, failedOrders, doneAmount, amount } = progress;
     const output: EventsCancelOutput = { eventId, currency, cancelled, ...progress };

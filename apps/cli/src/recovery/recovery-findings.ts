@@ -1,5 +1,5 @@
 /** What `seatlog recover` finds in the three stores. Reading changes nothing. */
-import { type BookingDatabase, CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
+import { type BookingDatabase, CatalogueRepository, LogLossRepository } from '@seatlog/booking-database';
 import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/local-stack';
 import {
@@ -65,10 +65,10 @@ export async function readFindings({ database, client, seatLock, consumers }: St
 
 /** Includes orders that wait in the log. */
 export async function countUnrecordedOrders({ database, seatLock }: Stores): Promise<number> {
-  const orders = new OrderRepository(database);
+  const logLoss = new LogLossRepository(database);
   const orderIds = new Set<string>();
   for await (const accepted of seatLock.acceptedOrders()) {
-    for (const { orderId } of await orders.findUnrecordedOrders(accepted)) orderIds.add(orderId);
+    for (const { orderId } of await logLoss.findUnrecordedOrders(accepted)) orderIds.add(orderId);
   }
   return orderIds.size;
 }

@@ -2,7 +2,12 @@ import { StandardSchemaValidationPipe } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { orderNumberOf, type PlacedOrder, reservationCreatedEvents } from '@seatlog/booking';
-import { CatalogueRepository, ContactRepository, OrderRepository, TicketRepository } from '@seatlog/booking-database';
+import {
+  CancellationRepository,
+  CatalogueRepository,
+  ContactRepository,
+  TicketRepository,
+} from '@seatlog/booking-database';
 import { databaseFixture, NOW, orderOf, PRICE } from '@seatlog/booking-database/testing';
 import { seedEvent } from '@seatlog/provisioning';
 import { CONFIGURATION } from '@seatlog/service/nest';
@@ -37,7 +42,7 @@ it('E23: exports orders and totals that agree, keeps the box office apart, and k
   await apply(...eventsOf(orderOf('cash', 1, 4, 5), 'box-office'), ...eventsOf(free(orderOf('guest', 1, 6)), 'guest'));
   // More than one part of the export, all of them rejected.
   await apply(...Array.from({ length: 500 }, (_, at) => eventsOf(orderOf(`late-${at}`, 2, 1), 'box-office')).flat());
-  await new OrderRepository(database).cancelOrders([returned.orderId], 'OPERATOR');
+  await new CancellationRepository(database).cancelOrders([returned.orderId], 'OPERATOR');
   // Neither money that is only authorized, nor an order of another event counts.
   const unpaid = orderOf('bob', 1, 7);
   const sections = [{ name: 'A', rows: 1, seatsPerRow: 1, price: PRICE }];

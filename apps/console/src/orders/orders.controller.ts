@@ -22,8 +22,8 @@ import {
   seatIdSchema,
 } from '@seatlog/booking';
 import {
+  CancellationRepository,
   CatalogueRepository,
-  OrderRepository,
   ContactRepository,
   MailRepository,
   PaymentRepository,
@@ -51,7 +51,7 @@ const mailSchema = z.object({ email: emailSchema.min(1, 'is required') });
 @UseGuards(OperatorGuard, CurrentDatabaseGuard)
 export class OrdersController {
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly cancellations: CancellationRepository,
     private readonly tickets: TicketRepository,
     private readonly contacts: ContactRepository,
     private readonly mails: MailRepository,
@@ -101,7 +101,7 @@ export class OrdersController {
   @Post('orders/:id/cancellation')
   @HttpCode(200)
   async cancel(@Param('id', { schema: idSchema }) orderId: string): Promise<OperatorOrderDetails> {
-    await this.orders.cancelOrders([orderId], 'OPERATOR', this.configuration.PARTITION_KEY);
+    await this.cancellations.cancelOrders([orderId], 'OPERATOR', this.configuration.PARTITION_KEY);
     return this.read(orderId);
   }
 

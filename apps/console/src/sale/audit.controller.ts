@@ -1,7 +1,7 @@
 import { Controller, Get, Param } from '@nestjs/common';
 import { eventIdOf, eventIdSchema } from '@seatlog/booking';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
-import { type EventAudit, OrderRepository } from '@seatlog/booking-database';
+import { type EventAudit, ReportRepository } from '@seatlog/booking-database';
 import { peerTimeout } from '@seatlog/runtime';
 import type { Audit } from '@seatlog/contracts';
 import { ReservationLog } from '../reservation-log.service.ts';
@@ -23,14 +23,14 @@ export class AuditController {
   readonly #rows: EventAudits;
 
   constructor(
-    orders: OrderRepository,
+    reports: ReportRepository,
     private readonly log: ReservationLog,
     private readonly lags: LagService,
     private readonly stage: StageService,
     giveWay: GiveWayPolicy,
     stream: StreamService,
   ) {
-    this.#rows = new EventAudits(orders);
+    this.#rows = new EventAudits(reports);
     // The live audit starts from the log, so it learns of orders that the log has lost only from the control room. Unlike
     // `seatlog audit`, it does not compare the payments with the provider.
     stream.poll('audit', MAX_AGE_MS, () => this.#run(null, () => this.#rows.ofCurrent()), giveWay);

@@ -1,4 +1,4 @@
-import type { EventAudit, OrderRepository } from '@seatlog/booking-database';
+import type { EventAudit, ReportRepository } from '@seatlog/booking-database';
 import { pauseAfter, SharedReadings } from './shared-readings.ts';
 
 /** A refund counts as missing after a minute, so the result can change for that long after the rows. */
@@ -8,14 +8,14 @@ const QUIET_EVENTS_PER_ROUND = 20;
 
 /** Audits the rows of one event at a time, so that no query grows with the season. */
 export class EventAudits {
-  readonly #orders: Pick<OrderRepository, 'auditEvent' | 'findReservedEvents'>;
+  readonly #reports: Pick<ReportRepository, 'auditEvent' | 'findReservedEvents'>;
   readonly #readings = new SharedReadings<EventAudit>();
   /** The results of the live audit by event id, oldest first. */
   readonly #results = new Map<string, EventAudit>();
   #roundAt = performance.now();
 
-  constructor(orders: Pick<OrderRepository, 'auditEvent' | 'findReservedEvents'>) {
-    this.#orders = orders;
+  constructor(reports: Pick<ReportRepository, 'auditEvent' | 'findReservedEvents'>) {
+    this.#reports = reports;
   }
 
   async of(eventIds: Iterable<string>): Promise<EventAudit> {
@@ -25,13 +25,13 @@ export class EventAudits {
   }
 
   async ofAll(): Promise<EventAudit> {
-    return this.of((await this.#orders.findReservedEvents(0)).map(({ eventId }) => eventId));
+    return this.of((await this.#reports.findReservedEvents(0)).map(({ eventId }) => eventId));
   }
 
   /** A round of the live audit. It leaves out the events that are over, and keeps most results of those without a change. */
   async ofCurrent(): Promise<EventAudit> {
     const startedAt = performance.now();
-    const events = await this.#orders.findReservedEvents(startedAt - this.#roundAt + SETTLED_AFTER_MS);
+    const events = await this.#reports.findReservedEvents(startedAt - this.#roundAt + SETTLED_AFTER_MS);
     const current = events.filter(({ isCurrent }) => isCurrent);
     const quiet = new Set(current.flatMap(({ eventId, hasChanged }) => (hasChanged ? [] : eventId)));
     for (const [index, [eventId, audit]] of [...this.#results].entries()) {
@@ -47,7 +47,7 @@ export class EventAudits {
   #read(eventId: string): Promise<EventAudit> {
     const keepMs = (tookMs: number, audit: EventAudit | null): number =>
       audit === null || hasFailed(audit) ? 0 : pauseAfter(tookMs);
-    return this.#readings.get(eventId, () => this.#orders.auditEvent(eventId), keepMs);
+    return this.#readings.get(eventId, () => this.#reports.auditEvent(eventId), keepMs);
   }
 }
 

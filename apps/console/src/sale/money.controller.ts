@@ -13,7 +13,7 @@ import {
   UseGuards,
 } from '@nestjs/common';
 import { eventIdSchema } from '@seatlog/booking';
-import { CatalogueRepository, OrderRepository, PaymentRepository } from '@seatlog/booking-database';
+import { CancellationRepository, CatalogueRepository, PaymentRepository } from '@seatlog/booking-database';
 import type { Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import type { EventCancellation, StuckPayment } from '@seatlog/contracts';
@@ -40,7 +40,7 @@ const pageSchema = z.coerce.number().int().min(1).max(1_000_000).default(1);
 export class MoneyController {
   constructor(
     private readonly catalogue: CatalogueRepository,
-    private readonly orders: OrderRepository,
+    private readonly cancellations: CancellationRepository,
     private readonly payments: PaymentRepository,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -51,14 +51,14 @@ export class MoneyController {
     const event = await requireEvent(this.catalogue, eventId);
     return {
       cancelledAt: event.cancelledAt?.toISOString() ?? null,
-      ...(await this.orders.readCancellation(eventId)),
+      ...(await this.cancellations.readCancellation(eventId)),
     };
   }
 
   @Post('sale/:eventId/cancellation')
   @HttpCode(202)
   async cancel(@Param('eventId', { schema: eventIdSchema }) eventId: string): Promise<EventCancellation> {
-    if (await this.orders.cancelEvent(eventId)) this.logger.warn({ eventId }, 'event cancelled');
+    if (await this.cancellations.cancelEvent(eventId)) this.logger.warn({ eventId }, 'event cancelled');
     return this.cancellation(eventId);
   }
 

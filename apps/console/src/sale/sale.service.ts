@@ -2,13 +2,14 @@ import { Inject, Injectable, NotFoundException } from '@nestjs/common';
 import { featuredFirst } from '@seatlog/booking';
 import { GiveWayPolicy, MAX_GIVE_WAY_MS } from '@seatlog/service/give-way';
 import {
-  OutboxRepository,
-  OrderRepository,
-  PaymentRepository,
-  CatalogueRepository,
+  CancellationRepository,
   type CatalogueEvent,
+  CatalogueRepository,
   isSlowStatement,
+  OutboxRepository,
+  PaymentRepository,
   type PendingOrder,
+  ReportRepository,
   type SaleRows,
   StuckWorkRepository,
   TicketRepository,
@@ -80,7 +81,8 @@ export class SaleService {
   constructor(
     private readonly outbox: OutboxRepository,
     private readonly stuckWork: StuckWorkRepository,
-    private readonly orders: OrderRepository,
+    private readonly reports: ReportRepository,
+    private readonly cancellations: CancellationRepository,
     private readonly payments: PaymentRepository,
     private readonly tickets: TicketRepository,
     private readonly catalogue: CatalogueRepository,
@@ -192,10 +194,10 @@ export class SaleService {
     const money = await this.payments.readEventMoney(eventId);
     const issued = await this.tickets.readTotals(eventId, { onlyIssued: true });
     const cancellation = cancelledAt
-      ? { cancelledAt: cancelledAt.toISOString(), ...(await this.orders.readCancellation(eventId)) }
+      ? { cancelledAt: cancelledAt.toISOString(), ...(await this.cancellations.readCancellation(eventId)) }
       : null;
     // The seats come last, because they are compared with the log.
-    return { money, issued, cancellation, rows: await this.orders.readSale(eventId) };
+    return { money, issued, cancellation, rows: await this.reports.readSale(eventId) };
   }
 
   /** Reads in parts and keeps only the states, so that a large hall needs little memory. */
@@ -250,7 +252,7 @@ export class SaleService {
     const reading = read().catch((error: Error) => (isSlowStatement(error) ? null : Promise.reject(error)));
     const ended = Promise.allSettled([reading]);
     while ((await abortable(ended, peerTimeout(SLOW_MS)).catch(() => null)) === null) {
-      if ((await this.#from('database', () => this.orders.ping())) === null) return null;
+      if ((await this.#from('database', () => this.reports.ping())) === null) return null;
     }
     return this.#from('database', () => reading);
   }

@@ -1,6 +1,11 @@
 /** The demo's side of the control room (L10 to L13): it runs spikes and guided experiments, and makes the changes. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BookingDatabase, OrderRepository, CatalogueRepository, openDatabase } from '@seatlog/booking-database';
+import {
+  type BookingDatabase,
+  CancellationRepository,
+  CatalogueRepository,
+  openDatabase,
+} from '@seatlog/booking-database';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
 import { stallDatabase } from '@seatlog/load-tests/levels/sale/faults/stall-database';
@@ -49,7 +54,7 @@ export class ControlRoom implements AsyncDisposable {
   readonly #sale: ControlledSale;
   readonly #kafka: KafkaClient;
   readonly #database: BookingDatabase;
-  readonly #orders: OrderRepository;
+  readonly #cancellations: CancellationRepository;
   readonly #catalogue: CatalogueRepository;
   readonly #controls: SaleControls;
   readonly #faults: LeaderFaults;
@@ -80,7 +85,7 @@ export class ControlRoom implements AsyncDisposable {
     this.#sale = sale;
     this.#kafka = kafka;
     this.#database = openDatabase({ url: databaseUrl, applicationName: 'control-room', poolSize: 2 });
-    this.#orders = new OrderRepository(this.#database);
+    this.#cancellations = new CancellationRepository(this.#database);
     this.#catalogue = new CatalogueRepository(this.#database);
     const record = (this.#record = new RecordedSale(kafka, this.#database, payments));
     this.#controls = new SaleControls(sale.stack, admin, sale.workers, record.acks);
@@ -270,9 +275,9 @@ export class ControlRoom implements AsyncDisposable {
   async #reset(eventId: string): Promise<void> {
     const name = await this.#requireTestEvent(eventId);
     this.#requireNoSpike();
-    const orderIds = await this.#orders.findLiveOrders(eventId);
+    const orderIds = await this.#cancellations.findLiveOrders(eventId);
     for (let from = 0; from < orderIds.length; from += ORDERS_PER_TRANSACTION)
-      await this.#orders.cancelOrders(orderIds.slice(from, from + ORDERS_PER_TRANSACTION), 'OPERATOR', 'seat');
+      await this.#cancellations.cancelOrders(orderIds.slice(from, from + ORDERS_PER_TRANSACTION), 'OPERATOR', 'seat');
     this.#spike = null;
     this.#record.forgetLosses();
     this.#record.clearChart();

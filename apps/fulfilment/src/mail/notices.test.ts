@@ -8,9 +8,9 @@ import {
   signStatusToken,
 } from '@seatlog/booking';
 import {
+  CancellationRepository,
   ContactRepository,
   MailRepository,
-  OrderRepository,
   PaymentRepository,
   readEvent,
   readHall,
@@ -171,7 +171,7 @@ it('E19: moves that were not mailed yet become one notice, or none if the event 
   expect(received[1]?.text).toMatch(/1 May 2999.*Before: \w+,? 1 March 2999/s);
   await whileHeld(async () => {
     for (const startsAt of [APRIL, MAY, APRIL]) await move({ startsAt });
-    await new OrderRepository(stored.database).cancelEvent(EVENT);
+    await new CancellationRepository(stored.database).cancelEvent(EVENT);
   });
   await hasStatus(order, 'SENT,SKIPPED,SENT,SKIPPED,SKIPPED,SKIPPED');
   await whileHeld(async () => {
@@ -225,7 +225,7 @@ it('E19: tickets are claimed before the notices that have waited longer', async 
 it('E19: a cancelled event is reported once, and then each turn of its refund', async () => {
   const order = await withTickets();
   const refund = refundOf(order);
-  await new OrderRepository(stored.database).cancelOrders([order.orderId], 'EVENT_CANCELLED');
+  await new CancellationRepository(stored.database).cancelOrders([order.orderId], 'EVENT_CANCELLED');
   await refund('PENDING');
   await consume(ended(order, seatIdsOf(order)));
   await skipDelay();
@@ -276,7 +276,7 @@ it('E19: a quick refund needs one mail, and a later cancellation names only the 
   await hasStatus(order, 'SENT,SKIPPED,SENT');
   expect(received[1]?.text).toContain('The other tickets of your order stay valid. We have refunded €45.00');
   expect(received[1]?.attachments).toEqual([]);
-  await new OrderRepository(stored.database).cancelOrders([order.orderId], 'OPERATOR');
+  await new CancellationRepository(stored.database).cancelOrders([order.orderId], 'OPERATOR');
   await consume(ended(order, [first, second]));
   await skipDelay();
   await hasStatus(order, 'SENT,SKIPPED,SENT,SENT');
@@ -303,7 +303,7 @@ it('E19: a free order waits for no capture, and its cancellation is one mail wit
 it('E19: promises no refund to the card for an order of the box office', async () => {
   const order = await withTickets();
   await stored.database.updateTable('orders').set({ payment_reference: 'box-office' }).execute();
-  await new OrderRepository(stored.database).cancelOrders([order.orderId], 'EVENT_CANCELLED');
+  await new CancellationRepository(stored.database).cancelOrders([order.orderId], 'EVENT_CANCELLED');
   await consume(ended(order, seatIdsOf(order)));
   await skipDelay();
   await hasStatus(order, 'SENT,SENT');

@@ -13,11 +13,13 @@ import {
   seatReturnedEvents,
 } from '@seatlog/booking';
 import {
+  CancellationRepository,
   CatalogueRepository,
   ContactRepository,
   MailRepository,
   OrderRepository,
   PaymentRepository,
+  ReportRepository,
   TicketRepository,
 } from '@seatlog/booking-database';
 import {
@@ -54,6 +56,7 @@ const published: PaymentEvent[] = [];
 let fixture: DatabaseFixture;
 let payments: PaymentRepository;
 let orderRepository: OrderRepository;
+let cancellations: CancellationRepository;
 let catalogue: CatalogueRepository;
 let provider: LocalSimulator;
 let client: KafkaClient;
@@ -65,6 +68,7 @@ beforeAll(async () => {
   fixture = resources.use(await databaseFixture());
   payments = new PaymentRepository(fixture.database);
   orderRepository = new OrderRepository(fixture.database);
+  cancellations = new CancellationRepository(fixture.database);
   catalogue = new CatalogueRepository(fixture.database);
   provider = resources.use(await startSimulator({ random: () => 0.4 }));
   provider.configure({ refundDelayMs: 0 });
@@ -91,7 +95,7 @@ beforeAll(async () => {
       { provide: Shutdown, useValue: { step: (_name: string, _timeoutMs: number, run: () => unknown) => run() } },
       { provide: PaymentGateway, useValue: provider.gateway },
       { provide: PaymentRepository, useValue: payments },
-      { provide: OrderRepository, useValue: orderRepository },
+      { provide: CancellationRepository, useValue: cancellations },
       { provide: CONFIGURATION, useValue: readConfiguration(configurationSchema, variables) },
       { provide: LOGGER, useValue: logger },
     ],
@@ -191,8 +195,8 @@ it('E21: an order of the box office is confirmed and cancelled without the provi
   expect(published.filter(({ orderId }) => orderId === sold.orderId)).toMatchObject([
     { type: 'CaptureRequested', total: { amount: 0 }, seats: [{ amount: PRICE }, { amount: PRICE }] },
   ]);
-  expect(await orderRepository.readCancellation(EVENT)).toMatchObject({ boxOfficeAmount: 3 * PRICE });
-  expect(await orderRepository.cancelOrders([sold.orderId, unannounced.orderId], 'OPERATOR')).toHaveLength(2);
+  expect(await cancellations.readCancellation(EVENT)).toMatchObject({ boxOfficeAmount: 3 * PRICE });
+  expect(await cancellations.cancelOrders([sold.orderId, unannounced.orderId], 'OPERATOR')).toHaveLength(2);
   await settle();
   expect([...returnsOf(sold), ...returnsOf(unannounced)]).toMatchObject([{ amount: 0 }, { amount: 0 }]);
   expect(await payments.readEventMoney(EVENT)).toEqual(before);
@@ -580,11 +584,13 @@ it('P5: with the key of another account nothing is decided, and the age of the m
 it('P15: cancels every order of a cancelled event, also one in flight, and returns the total of the dry run', async () => {
   const [sold, inFlight] = [await buy(2), await authorize(newOrder())];
   await settle();
-  const [dryRun, before] = [await orderRepository.readCancellation(EVENT), await payments.readEventMoney(EVENT)];
+  const [dryRun, before] = [await cancellations.readCancellation(EVENT), await payments.readEventMoney(EVENT)];
   expect(dryRun).toMatchObject({ amount: before.captured - before.refunded - before.repaid, doneOrders: 0 });
-  expect([await orderRepository.cancelEvent(EVENT), await orderRepository.cancelEvent(EVENT)]).toEqual([true, false]);
+  expect([await cancellations.cancelEvent(EVENT), await cancellations.cancelEvent(EVENT)]).toEqual([true, false]);
   await fixture.apply(...createdOf(inFlight));
-  await until(async () => (await orderRepository.readSale(EVENT)).orders.get('CONFIRMED') === undefined);
+  await until(
+    async () => (await new ReportRepository(fixture.database).readSale(EVENT)).orders.get('CONFIRMED') === undefined,
+  );
   await settle();
   expect([await atProvider(sold), await atProvider(inFlight)]).toEqual([
     ['captured', 2 * PRICE, 2 * PRICE],
@@ -592,7 +598,7 @@ it('P15: cancels every order of a cancelled event, also one in flight, and retur
   ]);
   const [orders, amount] = [dryRun.orders + 1, dryRun.amount + PRICE];
   const done = { orders, doneOrders: orders, amount, doneAmount: amount };
-  expect(await orderRepository.readCancellation(EVENT)).toMatchObject(done);
+  expect(await cancellations.readCancellation(EVENT)).toMatchObject(done);
   expect(await payments.readEventMoney(EVENT)).toMatchObject({
     authorized: 0,
     refunded: before.captured - before.repaid,

@@ -16,7 +16,7 @@ const NOW = 1000 * DAY;
 
 it('T15, P15: searches nothing during a replay, and then each thing at its interval', async () => {
   const due = ['a', 'b'];
-  const orders = {
+  const cancellations = {
     findOrdersOfCancelledEvents: vi.fn(async ({ since }: { since: Date }) =>
       since.getTime() === 0 ? due.slice(0, 1) : [],
     ),
@@ -26,7 +26,7 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   const [isCurrent, orphans, changes] = [vi.fn().mockResolvedValue(false), vi.fn(), vi.fn()];
   const settings = { PARTITION_KEY: 'seat', PAYMENT_RECONCILE_INTERVAL_MS: MINUTE } as const;
   const service = new ReconciliationService(
-    orders as never,
+    cancellations as never,
     { wakeUnsettledCurrentPayments: wake, readAgreedTime: async () => NOW } as never,
     { isCurrent } as never,
     { sweep: orphans } as never,
@@ -36,7 +36,7 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
     settings,
     logger,
   );
-  const counts = () => [orders.cancelOrders, wake, orphans, changes].map(({ mock }) => mock.calls.length);
+  const counts = () => [cancellations.cancelOrders, wake, orphans, changes].map(({ mock }) => mock.calls.length);
   service.onApplicationBootstrap();
   await pass(5 * MINUTE + 1);
   const stall = BackgroundLoop.sources.find(({ name }) => name === 'orphans')?.stall();
@@ -46,8 +46,8 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   changes.mockRejectedValueOnce(new Error('down'));
   await pass(9999);
   expect(counts()).toEqual([2, 1, 1, 2]);
-  expect(orders.cancelOrders).toHaveBeenLastCalledWith(['b'], 'EVENT_CANCELLED', 'seat');
-  expect(orders.findOrdersOfCancelledEvents.mock.lastCall).toMatchObject([
+  expect(cancellations.cancelOrders).toHaveBeenLastCalledWith(['b'], 'EVENT_CANCELLED', 'seat');
+  expect(cancellations.findOrdersOfCancelledEvents.mock.lastCall).toMatchObject([
     { since: new Date(Date.now() - 2 * MINUTE) },
   ]);
   const info = vi.spyOn(logger, 'info');

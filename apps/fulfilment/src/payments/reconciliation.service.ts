@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy, Optional } from '@nestjs/common';
 import {
+  CancellationRepository,
   DatabaseBatches,
   isOutage,
-  OrderRepository,
   PaymentRepository,
   waitForReplay,
 } from '@seatlog/booking-database';
@@ -59,7 +59,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   #replayId: string | null | undefined;
 
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly cancellations: CancellationRepository,
     private readonly payments: PaymentRepository,
     private readonly watch: RestoreWatch,
     private readonly orphans: OrphansService,
@@ -89,13 +89,17 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   /** Cancels the orders of events that were cancelled since then (P15). */
   async #cancelOrders(since: number, round: Round): Promise<RoundResult> {
     const cancel = async (orderIds: readonly string[]): Promise<void> => {
-      const cancelled = await this.orders.cancelOrders(orderIds, 'EVENT_CANCELLED', this.configuration.PARTITION_KEY);
+      const cancelled = await this.cancellations.cancelOrders(
+        orderIds,
+        'EVENT_CANCELLED',
+        this.configuration.PARTITION_KEY,
+      );
       this.logger.info({ orders: cancelled.length }, 'orders of a cancelled event cancelled');
     };
     const cancelBatch = async (size: number): Promise<number> => {
       const limit = size + this.#failing.size;
       return this.#failing.run(
-        await this.orders.findOrdersOfCancelledEvents({ since: new Date(since), limit }),
+        await this.cancellations.findOrdersOfCancelledEvents({ since: new Date(since), limit }),
         cancel,
       );
     };

@@ -2,7 +2,12 @@
 /** Payments and orders that keep failing, with a real database and the simulated provider. */
 import { randomUUID } from 'node:crypto';
 import { reservationCreatedEvents } from '@seatlog/booking';
-import { OrderRepository, PaymentRepository, StuckWorkRepository } from '@seatlog/booking-database';
+import {
+  CancellationRepository,
+  OrderRepository,
+  PaymentRepository,
+  StuckWorkRepository,
+} from '@seatlog/booking-database';
 import { cancelled, databaseFixture, EVENT, orderOf, PRICE, until } from '@seatlog/booking-database/testing';
 import { startSimulator } from '@seatlog/payments/simulator';
 import { GroupOffsets } from '@seatlog/recovery';
@@ -23,6 +28,7 @@ afterEach(() => vi.restoreAllMocks());
 const fixture = resources.use(await databaseFixture());
 const { gateway } = resources.use(await startSimulator());
 const [payments, orders] = [new PaymentRepository(fixture.database), new OrderRepository(fixture.database)];
+const cancellations = new CancellationRepository(fixture.database);
 const stuckWork = new StuckWorkRepository(fixture.database);
 const logger = createLogger({ service: 'test', level: 'silent' });
 const configuration = readConfiguration(configurationSchema, { DATABASE_URL: fixture.url, BROKERS: '127.0.0.1:1' });
@@ -90,7 +96,7 @@ async function close(paid: Paid, note: string): Promise<boolean> {
 function reconcile(search: object, settings = configuration) {
   const searches = [search, search] as [never, never];
   const service = new ReconciliationService(
-    orders,
+    cancellations,
     payments,
     workers,
     ...searches,
@@ -233,9 +239,9 @@ it('searches the provider once an hour while nothing is sold, and at the interva
 it('T21: an order that cannot be cancelled holds up no other order of its cancelled event', async () => {
   const [refused] = [await buy(), await buy(), await buy()];
   const allow = await fixture.refuse('orders', `id = '${refused.orderId}' AND status = 'CANCELLED'`);
-  await orders.cancelEvent(EVENT);
+  await cancellations.cancelEvent(EVENT);
   reconcile({ sweep: async () => {} });
-  await until(async () => (await orders.findLiveOrders(EVENT)).join() === refused.orderId);
+  await until(async () => (await cancellations.findLiveOrders(EVENT)).join() === refused.orderId);
   await allow();
-  await until(async () => (await orders.findLiveOrders(EVENT)).length === 0);
+  await until(async () => (await cancellations.findLiveOrders(EVENT)).length === 0);
 });

@@ -1,10 +1,10 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import {
+  CancellationRepository,
   CatalogueRepository,
   ContactRepository,
   DatabaseBatches,
   isOutage,
-  OrderRepository,
 } from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
 import { connectRedis, forgetEvents, PendingContacts, type RedisClient } from '@seatlog/seat-lock';
@@ -42,7 +42,7 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   constructor(
     private readonly catalogue: CatalogueRepository,
     private readonly contacts: ContactRepository,
-    private readonly orders: OrderRepository,
+    private readonly cancellations: CancellationRepository,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'ERASE_CONTACTS_AFTER_MS' | 'REDIS_URL'>,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -88,7 +88,8 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   async #pruneInbox(now: number, signal: AbortSignal): Promise<void> {
     const batches = new DatabaseBatches(MAX_MESSAGES_PER_BATCH);
     const before = new Date(now - KEEP_IN_INBOX_MS);
-    while ((await batches.run((limit) => this.orders.pruneInbox(INBOX, before, limit))) > 0) signal.throwIfAborted();
+    while ((await batches.run((limit) => this.cancellations.pruneInbox(INBOX, before, limit))) > 0)
+      signal.throwIfAborted();
   }
 
   async #withRedis(work: (redis: RedisClient) => Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
-import { OrderRepository } from '@seatlog/booking-database';
+import { LogLossRepository } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient } from '@seatlog/kafka-nest';
 import { listPartitions } from '@seatlog/recovery';
@@ -18,7 +18,7 @@ export class MissingEndingsService implements OnApplicationBootstrap, OnModuleDe
 
   constructor(
     @InjectKafkaClient() private readonly client: KafkaClient,
-    private readonly orders: OrderRepository,
+    private readonly logLoss: LogLossRepository,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
@@ -51,7 +51,7 @@ export class MissingEndingsService implements OnApplicationBootstrap, OnModuleDe
     const partitions = await listPartitions(admin, [refundEvents.name], { signal });
     const starts = await admin.listOffsets(partitions, 'earliest', { signal });
     if (starts.every(({ offset }) => offset === 0)) return;
-    const refunds = await this.orders.requestMissingRefunds(this.configuration.PARTITION_KEY);
+    const refunds = await this.logLoss.requestMissingRefunds(this.configuration.PARTITION_KEY);
     if (refunds > 0) this.logger.warn({ refunds }, 'refunds that are not recorded yet were requested again');
   }
 }

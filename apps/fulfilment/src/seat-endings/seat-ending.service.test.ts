@@ -1,7 +1,7 @@
 import { refundEvents, type RefundRequested } from '@seatlog/booking';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { OrderRepository } from '@seatlog/booking-database';
+import { LogLossRepository } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
@@ -36,7 +36,7 @@ function refundOf(number: number): RefundRequested {
 }
 
 async function startFulfilment(cluster: TestCluster, repository: object) {
-  const position = positionWith((work) => work({ orders: repository, deadLetters: repository }));
+  const position = positionWith((work) => work({ cancellations: repository, deadLetters: repository }));
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
     providers: [
@@ -44,7 +44,7 @@ async function startFulfilment(cluster: TestCluster, repository: object) {
       MissingEndingsService,
       SeatEndingMetrics,
       Registry,
-      { provide: OrderRepository, useValue: repository },
+      { provide: LogLossRepository, useValue: repository },
       { provide: StoredPositions, useValue: { create: () => position } },
       { provide: CONFIGURATION, useValue: { PARTITION_KEY: 'seat' } },
       { provide: LOGGER, useValue: logger },

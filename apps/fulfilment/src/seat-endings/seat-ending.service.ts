@@ -49,7 +49,9 @@ export class SeatEndingService {
 
   async #record(records: readonly RefundRecord[], transaction: Transaction): Promise<void> {
     const refunds = records.map(({ value }) => value);
-    const { recorded, duplicates } = await transaction(({ orders }) => orders.recordRefunds(INBOX, refunds));
+    const { recorded, duplicates } = await transaction(({ cancellations }) =>
+      cancellations.recordRefunds(INBOX, refunds),
+    );
     this.metrics.notices.inc(recorded.length);
     this.metrics.duplicates.inc(duplicates);
     const newRefundIds = new Set(recorded);
@@ -68,14 +70,14 @@ export class SeatEndingService {
   /** If release 0.4.0 or older has cancelled an event since the backup, its refunds are the only record of that. */
   #replay(records: readonly RefundRecord[], transaction: Transaction): Promise<void> {
     const refunds = records.map(({ value }) => value);
-    return transaction(async ({ orders }) => {
-      const recorded = new Set((await orders.recordRefunds(INBOX, refunds)).recorded);
+    return transaction(async ({ cancellations }) => {
+      const recorded = new Set((await cancellations.recordRefunds(INBOX, refunds)).recorded);
       // A replay repeats a refund with a later time, so only its first record says when the event was cancelled.
       const firsts = refunds.filter(
         ({ refundId, reason }) => recorded.delete(refundId) && reason === 'EVENT_CANCELLED',
       );
       for (const refund of new Map(firsts.map((each) => [each.eventId, each])).values())
-        await orders.cancelEventOfRefund(refund);
+        await cancellations.cancelEventOfRefund(refund);
     });
   }
 }

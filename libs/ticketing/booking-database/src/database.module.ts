@@ -1,6 +1,7 @@
 import { Dependencies, Global, Module, type OnApplicationShutdown } from '@nestjs/common';
 import { HealthRegistry, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, SERVICE_NAME, Shutdown } from '@seatlog/service/nest';
+import { CancellationRepository } from './cancellations/cancellation-repository.ts';
 import { CatalogueRepository } from './catalogue/catalogue-repository.ts';
 import { checkDatabaseAtStart } from './connection/check-database.ts';
 import { type BookingDatabase, type DatabaseOptions, openDatabase } from './connection/database.ts';
@@ -10,19 +11,24 @@ import { DiskRepository } from './health/disk-repository.ts';
 import { SecretRepository } from './health/secret-repository.ts';
 import { StallReports } from './health/stuck-work-reports.ts';
 import { StuckWorkRepository } from './health/stuck-work-repository.ts';
+import { LogLossRepository } from './log-loss/log-loss-repository.ts';
 import { OrderRepository } from './orders/order-repository.ts';
 import { OutboxRepository } from './outbox/outbox-repository.ts';
 import { PaymentRepository } from './payments/payment-repository.ts';
+import { ReportRepository } from './reports/report-repository.ts';
 import { ContactRepository } from './tickets/contact-repository.ts';
 import { MailRepository } from './tickets/mail-repository.ts';
 import { TicketRepository } from './tickets/ticket-repository.ts';
 
 const REPOSITORIES = [
+  CancellationRepository,
   CatalogueRepository,
   DeadLetterRepository,
+  LogLossRepository,
   OrderRepository,
   OutboxRepository,
   PaymentRepository,
+  ReportRepository,
   ContactRepository,
   MailRepository,
   DiskRepository,

@@ -10,6 +10,7 @@
  */
 export type { EventOutcome } from '@seatlog/contracts';
 export { cancelEvent } from './cancellations/cancel-orders.ts';
+export { CancellationRepository } from './cancellations/cancellation-repository.ts';
 export { recordRefunds } from './cancellations/record-refunds.ts';
 export { CatalogueRepository } from './catalogue/catalogue-repository.ts';
 export { CurrentEvents } from './catalogue/current-events.ts';
@@ -83,6 +84,7 @@ export {
   waitForReplay,
 } from './health/stuck-work.ts';
 export { type AcceptedOrder, readReservationHistory, type ReservationHistory } from './log-loss/after-log-loss.ts';
+export { LogLossRepository } from './log-loss/log-loss-repository.ts';
 export {
   fileOf,
   isOwnMigration,
@@ -96,7 +98,7 @@ export { orderColumns } from './orders/ledger-rows.ts';
 export { lockLedger } from './orders/lock-ledger.ts';
 export { OrderRepository } from './orders/order-repository.ts';
 export { committedAt, type ReservationTimes } from './orders/read-order-times.ts';
-export type { OrderState } from './orders/read-order.ts';
+export type { OrderState, ReservationRecord } from './orders/read-order.ts';
 export { writeLedger } from './orders/write-ledger.ts';
 export { listenForOutbox, type OutboxListener } from './outbox/listen-for-outbox.ts';
 export { OutboxRepository } from './outbox/outbox-repository.ts';
@@ -112,8 +114,9 @@ export { PaymentRepository } from './payments/payment-repository.ts';
 export type { ClaimedPayment, DuePayment, SettledPayment } from './payments/payments.ts';
 export type { CancellationProgress, StoredPayment } from './payments/read-money.ts';
 export type { Orphan } from './payments/reconcile-payments.ts';
-export type { EventAudit, ReservationRecord } from './reports/audit-event.ts';
+export type { EventAudit } from './reports/audit-event.ts';
 export type { PendingOrder, SaleRows, SeatSale } from './reports/read-sale.ts';
+export { ReportRepository } from './reports/report-repository.ts';
 export { ContactRepository } from './tickets/contact-repository.ts';
 export {
   type DueMail,

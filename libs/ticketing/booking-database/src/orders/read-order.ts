@@ -1,4 +1,5 @@
-import type { EndReason, OrderStatus, ReservationStatus } from '@seatlog/booking';
+import { type EndReason, type OrderStatus, reservationEvents, type ReservationStatus } from '@seatlog/booking';
+import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
 
@@ -106,4 +107,30 @@ function toOrder(rows: Awaited<ReturnType<typeof selectRows>>): OrderState | nul
 export async function findRecordedOrders(database: BookingDatabase, orderIds: readonly string[]): Promise<Set<string>> {
   const rows = await database.selectFrom('orders').select('id').where('id', '=', anyOf(orderIds)).execute();
   return new Set(rows.map(({ id }) => id));
+}
+
+/** Position of a `ReservationCreated` record. */
+export interface ReservationRecord {
+  readonly reservationId: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Returns the ids of those reservations that have a row, or whose record is parked. */
+export async function findRecorded(
+  database: BookingDatabase,
+  records: readonly ReservationRecord[],
+): Promise<readonly string[]> {
+  if (records.length === 0) return [];
+  const { rows } = await sql<{ readonly id: string }>`
+    SELECT id FROM unnest(
+      ${records.map(({ reservationId }) => reservationId)}::uuid[],
+      ${records.map(({ partition }) => partition)}::integer[],
+      ${records.map(({ offset }) => offset)}::bigint[]
+    ) AS record (id, partition, record_offset)
+    WHERE EXISTS (SELECT FROM reservations WHERE reservations.id = record.id)
+       OR EXISTS (SELECT FROM parked_records AS parked
+                  WHERE parked.topic = ${reservationEvents.name} AND parked.partition = record.partition
+                    AND parked.record_offset = record.record_offset)`.execute(database);
+  return rows.map(({ id }) => id);
 }

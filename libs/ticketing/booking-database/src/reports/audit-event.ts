@@ -1,5 +1,4 @@
 /** Checks of a running sale for the console. They do not rely on the constraints that make some violations impossible. */
-import { reservationEvents } from '@seatlog/booking';
 import { sql } from 'kysely';
 import { isCurrent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
@@ -61,30 +60,4 @@ export async function findReservedEvents(database: BookingDatabase, changedWithi
     )) AS "hasChanged"
     FROM reserved WHERE id IS NOT NULL`.execute(database);
   return rows;
-}
-
-/** Position of a `ReservationCreated` record. */
-export interface ReservationRecord {
-  readonly reservationId: string;
-  readonly partition: number;
-  readonly offset: number;
-}
-
-/** Returns the ids of those reservations that have a row, or whose record is parked. */
-export async function findRecorded(
-  database: BookingDatabase,
-  records: readonly ReservationRecord[],
-): Promise<readonly string[]> {
-  if (records.length === 0) return [];
-  const { rows } = await sql<{ readonly id: string }>`
-    SELECT id FROM unnest(
-      ${records.map(({ reservationId }) => reservationId)}::uuid[],
-      ${records.map(({ partition }) => partition)}::integer[],
-      ${records.map(({ offset }) => offset)}::bigint[]
-    ) AS record (id, partition, record_offset)
-    WHERE EXISTS (SELECT FROM reservations WHERE reservations.id = record.id)
-       OR EXISTS (SELECT FROM parked_records AS parked
-                  WHERE parked.topic = ${reservationEvents.name} AND parked.partition = record.partition
-                    AND parked.record_offset = record.record_offset)`.execute(database);
-  return rows.map(({ id }) => id);
 }

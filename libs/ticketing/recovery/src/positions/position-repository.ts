@@ -1,6 +1,7 @@
 import {
   applyShopChanges,
   type BookingDatabase,
+  CancellationRepository,
   ContactRepository,
   DatabaseBehindError,
   databaseTime,
@@ -24,6 +25,7 @@ class ChangeRepository extends repositoryOf({ applyShopChanges }) {}
 /** Repositories whose statements all run in the transaction that moves the position. */
 export interface Repositories {
   readonly orders: OrderRepository;
+  readonly cancellations: CancellationRepository;
   readonly payments: PaymentRepository;
   readonly deadLetters: DeadLetterRepository;
   readonly contacts: ContactRepository;
@@ -209,6 +211,7 @@ export class PositionRepository {
       check(toRecovery(rows));
       return work({
         orders: new OrderRepository(transaction),
+        cancellations: new CancellationRepository(transaction),
         payments: new PaymentRepository(transaction),
         deadLetters: new DeadLetterRepository(transaction),
         contacts: new ContactRepository(transaction),
