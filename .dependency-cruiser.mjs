@@ -198,6 +198,30 @@ export default {
       to: { path: '^libs\\/kafka\\/client\\/', pathNot: '^libs\\/kafka\\/client\\/src\\/topics' },
     },
     {
+      name: 'database-without-kafka',
+      comment: 'The statements write messages to the outbox. Only the services and provisioning talk to the brokers.',
+      severity: 'error',
+      from: { path: '^libs\\/ticketing\\/booking-database\\/', pathNot: isTest },
+      to: { path: '^libs\\/kafka\\/' },
+    },
+    {
+      name: 'connection-knows-no-subject',
+      comment: 'Connections and transactions serve the statements of every subject, and import none of them.',
+      severity: 'error',
+      from: { path: '^(libs\\/ticketing\\/booking-database\\/src)\\/connection\\/', pathNot: isTest },
+      to: { path: '^$1\\/(?!connection\\/)[^/]+\\/' },
+    },
+    {
+      name: 'orders-need-no-provisioning',
+      comment: 'The code on the path of an order does not migrate, create topics or edit events.',
+      severity: 'error',
+      from: {
+        path: '^(apps\\/(booking-api|reservation-worker|outbox-relay|fulfilment)|libs\\/ticketing\\/booking-database)\\/',
+        pathNot: isTest,
+      },
+      to: { path: '^libs\\/ticketing\\/provisioning\\/' },
+    },
+    {
       name: 'pages-import-types',
       comment:
         'Browsers load everything that the pages import. Import only the types of the contracts, because the schemas are for servers. Only the seating plans and the test for noise run in both.',
