@@ -30,6 +30,7 @@ spec:
             - name: KAFKA_SASL_JAAS_CONFIG
               valueFrom: { secretKeyRef: { name: console, key: sasl.jaas.config } }
             - { name: SEATLOG_TARGET, value: 'http://booking-api' }
+            - { name: SEATLOG_LAB_DIR, value: /var/lib/seatlog/backups/lab }
             - { name: SEATLOG_COMMAND, value: kubectl exec deploy/seatlog -- seatlog }
           # An upgrade lets running commands end. The brackets keep the pattern from matching this command.
           lifecycle:
