@@ -73,7 +73,7 @@ function parseInstructions(text: string): readonly Instruction[] {
 }
 
 function parseCopy(rest: string): Copy {
-  const [, from, paths = ''] = /^(?:--from=(\S+) )?(.*)$/.exec(rest) ?? [];
+  const [, from, paths = ''] = /^(?:--from=(\S+) )?(?:--chmod=\S+ )?(.*)$/.exec(rest) ?? [];
   const words = paths.split(/\s+/);
   return { from: from ?? null, sources: words.slice(0, -1), target: words.at(-1) ?? '' };
 }

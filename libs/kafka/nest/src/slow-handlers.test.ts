@@ -75,7 +75,7 @@ it('T35: `startWhen` keeps a consumer out of its group, and unhealthy, until it 
       consumers.startWhen(() => isAllowed);
     }
 
-    @KafkaHandler({ topic })
+    @KafkaHandler({ topic, onFailure: 'crash' })
     handle({ offset }: ConsumedRecord) {
       seen.push(offset);
     }
