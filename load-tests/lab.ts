@@ -1,6 +1,6 @@
 /** Gives the engine its levels and its reports, which it does not import itself. */
 import { randomInt } from 'node:crypto';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { fingerprint } from './engine/machine/fingerprint.ts';
 import { createPlan } from './engine/plan/create-plan.ts';

@@ -1,4 +1,4 @@
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { commandLine } from '../engine/plan/command-line.ts';
 import { SEARCH_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { parseMatrix } from '../engine/plan/matrix.ts';

@@ -1,6 +1,5 @@
 /** Compares two load tests, and decides whether the later one is worse. Pure. */
-import { CommandError } from '@seatlog/local-stack';
-import { terminalLines } from '@seatlog/runtime';
+import { CommandError, terminalLines } from '@seatlog/runtime';
 import { CONFIDENCE, DEFAULT_TOLERANCE, excludesEquality } from '@seatlog/view-contracts/noise';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';

@@ -1,5 +1,5 @@
 /** Compares the cells of two runs that have the same settings. Pure. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { differenceOf, differs } from '@seatlog/view-contracts/noise';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';

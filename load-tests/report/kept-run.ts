@@ -1,5 +1,5 @@
 /** A kept run is a small copy of a run, next to the page that shows its figures. Pure. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { planFile } from '../engine/plan/plan.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { figureOf } from '../engine/statistics/attempt-figures.ts';

@@ -1,7 +1,7 @@
 /** An HTTP server through which other programs of the same user control this one. */
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { parseBodies } from '@seatlog/service/request-body';
 import { type FastifyError, fastify } from 'fastify';
 import { prettifyError, ZodError } from 'zod';

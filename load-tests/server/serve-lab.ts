@@ -1,5 +1,4 @@
-import { CommandError } from '@seatlog/local-stack';
-import { errorMessage } from '@seatlog/runtime';
+import { CommandError, errorMessage } from '@seatlog/runtime';
 import type { ControlServer } from './control-server.ts';
 
 /** Port 0 selects a free one. The server is imported here, so that other commands do not have to load Fastify. */

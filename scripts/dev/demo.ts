@@ -6,7 +6,6 @@ import { appOf } from '@seatlog/contracts';
 import { demoFolders, FileTail, formatLogEntry, parseLogLine } from '@seatlog/demo';
 import {
   announceRestart,
-  CommandError,
   endProcess,
   isAlive,
   overridesOf,
@@ -17,6 +16,7 @@ import {
   setOverrides,
   until,
 } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { readRunningStack, type RunningStack } from '@seatlog/ticketing-stack';
 import { root } from '../steps.ts';
 import { bundleOf } from './bundler.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { appOf, shopServices } from '@seatlog/contracts';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 
 /** The folders in apps/ that a demo runs or serves. */
 export const APPS: readonly string[] = ['broker', ...shopServices.map(({ name }) => appOf(name)), 'web'];

@@ -7,7 +7,8 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { CommandError, print, repositoryRoot, runCommand } from '@seatlog/local-stack';
+import { print, repositoryRoot, runCommand } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import startServiceHost from '../../libs/testing/test-services/src/vitest-global-setup.ts';
 import { repositoryFiles } from '../repository-files.ts';
 

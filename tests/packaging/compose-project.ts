@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { CommandError, freePort } from '@seatlog/local-stack';
+import { freePort } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { readText, repository } from '../repository/compose-file.ts';
 
 export const PROJECT = 'seatlog-trial';

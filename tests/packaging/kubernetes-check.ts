@@ -5,7 +5,8 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { CommandError, until } from '@seatlog/local-stack';
+import { until } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { repository } from '../repository/compose-file.ts';
 
 const WAIT = '--timeout=10m';

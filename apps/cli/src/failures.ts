@@ -2,8 +2,8 @@ import { inspect } from 'node:util';
 import { CommanderError } from '@commander-js/extra-typings';
 import { AdminError, KafkaClientError } from '@seatlog/kafka-client';
 import { ProtocolError } from '@seatlog/kafka-protocol';
-import { CommandError, LocalStackError } from '@seatlog/local-stack/command';
-import { InputError, OperationError, terminalLines } from '@seatlog/runtime';
+import { LocalStackError } from '@seatlog/local-stack/command';
+import { CommandError, InputError, OperationError, terminalLines } from '@seatlog/runtime';
 import type { Context } from './context.ts';
 
 const ExitCode = { failed: 1, invalidUsage: 2, interrupted: 130 } as const;

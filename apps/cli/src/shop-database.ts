@@ -9,9 +9,8 @@ import {
   SLOW_STATEMENT,
 } from '@seatlog/booking-database';
 import { findRunningDemo } from '@seatlog/demo';
-import { CommandError } from '@seatlog/local-stack';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { errorMessage, quoted } from '@seatlog/runtime';
+import { CommandError, errorMessage, quoted } from '@seatlog/runtime';
 import { OperationError } from './failures.ts';
 
 export interface Shop {

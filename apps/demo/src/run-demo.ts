@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join, relative } from 'node:path';
-import { claimPort, CommandError, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
+import { claimPort, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
 import {
   type BrowserUrls,
@@ -13,7 +13,7 @@ import {
   type TicketingOptions,
 } from '@seatlog/ticketing-stack';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { errorMessage } from '@seatlog/runtime';
+import { CommandError, errorMessage } from '@seatlog/runtime';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { SaleSettings } from '@seatlog/contracts';
 import { ControlRoom } from './control-room/control-room.ts';

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { layoutDirectory, print, CommandError, createClusterSecurity } from '@seatlog/local-stack';
+import { createClusterSecurity, layoutDirectory, print } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
 import { externalServices, printProgress, type Stack, startTicketing } from '@seatlog/ticketing-stack';
-import { abortable } from '@seatlog/runtime';
+import { abortable, CommandError } from '@seatlog/runtime';
 import { smokeOutput } from './deprecated.ts';
 import { serviceSettings } from './settings.ts';
 import { killLeader } from './smoke/leader-kill.ts';

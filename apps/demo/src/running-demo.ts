@@ -4,7 +4,8 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { CommandError, layoutDirectory } from '@seatlog/local-stack';
+import { layoutDirectory } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
 
 const latestDemoFile = layoutDirectory('latest-demo');

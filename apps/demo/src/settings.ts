@@ -2,8 +2,7 @@
  * Selects the variables of the user that the demo passes to its services. variables.json is generated from the schemas
  * of the services, by tests/compatibility/surface/passed-variables.ts.
  */
-import { CommandError } from '@seatlog/local-stack';
-import { bareValue } from '@seatlog/runtime';
+import { bareValue, CommandError } from '@seatlog/runtime';
 import variables from './variables.json' with { type: 'json' };
 
 type Settings = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 /** Turns a matrix into cells and an order of attempts. Pure: the same matrix and seed result in the same plan. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { Level } from '../runner/subject.ts';

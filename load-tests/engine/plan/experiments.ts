@@ -1,8 +1,7 @@
 /** Reads matrix files, including the predefined experiments in `load-tests/experiments`. */
 import { readdirSync } from 'node:fs';
 import { join, parse as parsePath } from 'node:path';
-import { CommandError } from '@seatlog/local-stack';
-import { errorMessage, InputError, quoted, readTextFile } from '@seatlog/runtime';
+import { CommandError, errorMessage, InputError, quoted, readTextFile } from '@seatlog/runtime';
 import { isScalar, LineCounter, parseDocument, visit } from 'yaml';
 
 const DIRECTORY = join(import.meta.dirname, '..', '..', 'experiments');

@@ -1,4 +1,4 @@
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import * as values from '@seatlog/runtime/text';
 
 export interface FaultStep {

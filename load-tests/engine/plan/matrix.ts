@@ -1,6 +1,6 @@
 /** Validates what the user asks for, from the command line, a file or the console. */
-import { CommandError } from '@seatlog/local-stack';
 import {
+  CommandError,
   editDistance,
   InputError,
   parseChoice,

@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { versionProblem } from '@seatlog/booking';
-import { CommandError, layoutDirectory, lockHolder } from '@seatlog/local-stack';
-import { errorMessage, readTextFile } from '@seatlog/runtime';
+import { layoutDirectory, lockHolder } from '@seatlog/local-stack';
+import { CommandError, errorMessage, readTextFile } from '@seatlog/runtime';
 import { type Plan, planFile, RUN_VERSION } from '../plan/plan.ts';
 import { defaultSettings } from '../plan/settings.ts';
 import type { Attempt, Capacity, Run } from './attempt.ts';

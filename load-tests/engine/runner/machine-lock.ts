@@ -2,7 +2,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandError, isLock, lockHolder, tryLock } from '@seatlog/local-stack';
+import { isLock, lockHolder, tryLock } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { RunFolder } from '../run-folder/run-folder.ts';
 
 const lockFile = (): string => join(tmpdir(), 'seatlog-lab.lock');

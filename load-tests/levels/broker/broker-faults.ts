@@ -1,5 +1,5 @@
 import { type NamedFault, namedFaultTraits, type NamedFaultType } from '../faults/index.ts';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { parseDuration, parseFault } from '../../engine/plan/fault-steps.ts';
 import { unknownName } from '../../engine/plan/matrix.ts';
 import type { Settings } from '../../engine/plan/settings.ts';

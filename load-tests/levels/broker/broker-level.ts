@@ -1,5 +1,5 @@
 /** The broker level: producers and consumers on a topic, without the ticketing application. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import { configsOf, defaultSettings, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';

@@ -2,7 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { compareReplicas, FaultTarget, NamedFaults } from '../faults/index.ts';
 import { KafkaClientError } from '@seatlog/kafka-client';
-import { CommandError, type LocalCluster, until } from '@seatlog/local-stack';
+import { type LocalCluster, until } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { RemoteObject } from '../../engine/generator/remote-object.ts';
 import { procNumber } from '../../engine/machine/process-cpu.ts';
 import { configsOf } from '../../engine/plan/settings.ts';

@@ -1,5 +1,6 @@
 /** The derived level: the services that write the derived topics, with and without their transactions. */
-import { buildApps, CommandError } from '@seatlog/local-stack';
+import { buildApps } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { configsOf } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 

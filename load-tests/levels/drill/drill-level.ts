@@ -1,5 +1,5 @@
 import { type DrillFaultType, families, familiesOfOneNode, faultTypesOf } from '../faults/index.ts';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { currentFaultName } from '../../deprecated.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';

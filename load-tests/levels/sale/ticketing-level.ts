@@ -1,6 +1,7 @@
 /** The ticketing level: buyers against the whole application, with an audit of each sale. */
 import { partitionKeyTypes } from '@seatlog/booking';
-import { buildApps, CommandError } from '@seatlog/local-stack';
+import { buildApps } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { checkApiCount, type ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';

@@ -1,6 +1,6 @@
 import { eventIdOf, formatSeatId } from '@seatlog/booking';
 import { readEventFile } from '@seatlog/event-files';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { EventToSeed, SectionToSeed } from '@seatlog/provisioning';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 

@@ -1,5 +1,5 @@
 /** Runs the scenarios in `scripts/` as attempts. A finding that does not hold is a violation. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { type Experiment, experiments, isExperimentName, LabHarness, paceOf, textReporter } from './index.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { emptyMeasurement } from '../../engine/run-folder/attempt.ts';

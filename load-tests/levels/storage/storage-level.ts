@@ -1,5 +1,5 @@
 /** The storage level: what one broker spends on reading its logs, for consumers or at its start. */
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { configsOf, defaultSettings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { startFetchTrial } from './fetch-trial.ts';

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { emailSchema, orderNumberOf } from '@seatlog/booking';
 import { type BookingDatabase, ContactRepository, TicketRepository } from '@seatlog/booking-database';
 import { findRunningDemo } from '@seatlog/demo';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
 import { performanceName } from '@seatlog/seating-plans';

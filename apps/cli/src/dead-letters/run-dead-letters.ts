@@ -1,6 +1,5 @@
 import { type DeadLetter, DeadLetterRepository, openDatabase } from '@seatlog/booking-database';
-import { CommandError } from '@seatlog/local-stack';
-import { terminalText } from '@seatlog/runtime';
+import { CommandError, terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 import { confirm } from '../confirm.ts';

@@ -1,8 +1,7 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { faultFamilies } from '@seatlog/load-tests/levels/faults';
 import { commandLine, type DrillReport, drillOutput, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
-import { inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError, inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { runScript } from './run-script.ts';

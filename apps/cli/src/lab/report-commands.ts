@@ -18,8 +18,7 @@ import {
   unknownName,
   writeReports,
 } from '@seatlog/load-tests';
-import { CommandError } from '@seatlog/local-stack';
-import { decodeCharacters, readInputFile, terminalText, trimSpaces } from '@seatlog/runtime';
+import { CommandError, decodeCharacters, readInputFile, terminalText, trimSpaces } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 
 const RUN = 'last, last~1, a name, an id from seatlog lab list, or the path of a folder';

@@ -23,7 +23,7 @@ import {
   terminalReport,
   unknownName,
 } from '@seatlog/load-tests';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { LiveView } from './live-view.ts';

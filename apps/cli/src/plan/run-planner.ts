@@ -18,7 +18,7 @@ import {
   TOLERANCE,
   writeCalibration,
 } from '@seatlog/load-tests';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { checkLines, planLines } from './capacity-text.ts';

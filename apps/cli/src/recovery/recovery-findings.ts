@@ -1,7 +1,7 @@
 /** What `seatlog recover` finds in the three stores. Reading changes nothing. */
 import { type BookingDatabase, CatalogueRepository, LogLossRepository } from '@seatlog/booking-database';
 import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import {
   compareWithLog,
   type ConsumerIdentity,

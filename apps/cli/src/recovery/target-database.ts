@@ -1,6 +1,5 @@
-import { CommandError } from '@seatlog/local-stack';
 import { selectObjects, type ShopObject, shopObjects } from '@seatlog/recovery';
-import { OperationError } from '@seatlog/runtime';
+import { CommandError, OperationError } from '@seatlog/runtime';
 import { query } from './query.ts';
 
 /** The database that a backup is taken of, or restored into. */

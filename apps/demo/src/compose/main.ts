@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { shopServices } from '@seatlog/contracts';
-import { CommandError, printLog, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
+import { printLog, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
-import { parseAddresses } from '@seatlog/runtime';
+import { CommandError, parseAddresses } from '@seatlog/runtime';
 import { simulatedFile, writeSimulated } from '@seatlog/ticketing-stack';
 import { ControlRoom } from '../control-room/control-room.ts';
 import { GhostBuyers } from '../ghosts/ghost-buyers.ts';

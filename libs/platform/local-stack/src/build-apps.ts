@@ -4,7 +4,8 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleFolder, removeOldBundles } from './bundles.ts';
 import { isCheckout, repositoryRoot } from './repository.ts';
-import { CommandError, print } from './run-command.ts';
+import { print } from './run-command.ts';
+import { CommandError } from '@seatlog/runtime';
 
 const MAX_OUTPUT = 8_000;
 const NX_BUILD = ['node_modules/nx/dist/bin/nx.js', 'run-many', '--targets=build', '--output-style=stream'];

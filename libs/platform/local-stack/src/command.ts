@@ -1,3 +1,3 @@
 /** For commands that start no servers. The main entry point also loads the clients of PostgreSQL and Redis. */
 export { LocalStackError } from './local-stack-error.ts';
-export { CommandError, runCommand } from './run-command.ts';
+export { runCommand } from './run-command.ts';

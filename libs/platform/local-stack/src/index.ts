@@ -7,7 +7,7 @@
  *     await using cluster = await startCluster({ dataDirectory, nodes: combinedNodes(3), proxied: true });
  */
 export { childEnvironment, postgresVariables, securityVariables } from './child-environment.ts';
-export { CommandError, print, printLog, runCommand } from './run-command.ts';
+export { print, printLog, runCommand } from './run-command.ts';
 export { until } from './until.ts';
 export { isCheckout, layoutDirectory, repositoryRoot } from './repository.ts';
 export { programFile, PROGRAMS, unbundledFile } from './programs.ts';

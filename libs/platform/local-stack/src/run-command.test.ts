@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { LocalStackError } from './local-stack-error.ts';
-import { CommandError, failureText } from './run-command.ts';
+import { failureText } from './run-command.ts';
+import { CommandError } from '@seatlog/runtime';
 
 function errorOf(action: () => unknown): unknown {
   try {

@@ -1,11 +1,6 @@
-import { ignoreTypeOfServiceErrors, InputError, terminalLines, watchParent } from '@seatlog/runtime';
+import { CommandError, ignoreTypeOfServiceErrors, InputError, terminalLines, watchParent } from '@seatlog/runtime';
 import { standardLog } from '@seatlog/runtime/log-output';
 import { LocalStackError } from './local-stack-error.ts';
-
-/** An expected error of a command, for example invalid arguments. The user sees its message without a stack trace. */
-export class CommandError extends Error {
-  override readonly name = 'CommandError';
-}
 
 /** A signal to the process group also reaches npm and the bootstrap script, which forward it, so it arrives several times. */
 const SAME_SIGNAL_MS = 1000;

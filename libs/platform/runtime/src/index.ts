@@ -3,6 +3,7 @@ export { abortable } from './abortable.ts';
 export { BatchSizer } from './batch-sizer.ts';
 export { type Clock, type ClockReading, systemClock } from './clock.ts';
 export { describeClockOffset, MAX_CLOCK_OFFSET_MS, measureClockOffset } from './clock-offset.ts';
+export { CommandError } from './command-error.ts';
 export {
   type FileHandle,
   type FileLock,

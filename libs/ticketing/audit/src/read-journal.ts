@@ -1,7 +1,6 @@
 /** Reads a journal file. A line that the audit cannot use is an error, because skipping it could hide a lost order. */
 import { versionProblem } from '@seatlog/booking';
-import { CommandError } from '@seatlog/local-stack';
-import { errorMessage, readTextFile } from '@seatlog/runtime';
+import { CommandError, errorMessage, readTextFile } from '@seatlog/runtime';
 import { placeSchema } from '@seatlog/contracts';
 import { z } from 'zod';
 import { JOURNAL_VERSION, type JournalEntry } from './journal.ts';

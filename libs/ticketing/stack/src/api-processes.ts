@@ -3,7 +3,8 @@
  * Each also has a port of its own, for its probes and for the requests of the others.
  */
 import { MAX_APIS } from '@seatlog/contracts';
-import { CommandError, freePort, localUrl } from '@seatlog/local-stack';
+import { freePort, localUrl } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 
 interface ApiProcesses {
   /** The own port of each process. */

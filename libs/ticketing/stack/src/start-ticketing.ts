@@ -1,7 +1,7 @@
 import { CatalogueRepository, DatabaseRefusedError, MigrationError, openDatabase } from '@seatlog/booking-database';
 import { readDemoEvents } from '@seatlog/event-files';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { CommandError, print } from '@seatlog/local-stack';
+import { print } from '@seatlog/local-stack';
 import {
   createTicketingTopics,
   EventRefusedError,
@@ -11,7 +11,7 @@ import {
   putOnSale,
 } from '@seatlog/provisioning';
 import { databaseConsumers, PositionRepository, skipMissingRecords } from '@seatlog/recovery';
-import { inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
+import { CommandError, inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { checkExternalServices } from './external-services.ts';

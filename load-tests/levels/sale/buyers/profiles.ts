@@ -1,6 +1,5 @@
 /** How buyers arrive and what they do. */
-import { CommandError } from '@seatlog/local-stack';
-import { InputError, parseNumber, trimSpaces } from '@seatlog/runtime';
+import { CommandError, InputError, parseNumber, trimSpaces } from '@seatlog/runtime';
 import type { Profile as Ramp } from '../../../engine/generator/arrival-schedule.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 

@@ -1,6 +1,6 @@
 /** The faults of a sale: those of the brokers, and those of the other processes. Pure. */
 import { type NamedFault, namedFaultTraits } from '../../faults/index.ts';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { brokerFaults } from '../../broker/broker-faults.ts';
 import { type FaultStep, parseDuration, parseFault } from '../../../engine/plan/fault-steps.ts';
 import { unknownName } from '../../../engine/plan/matrix.ts';

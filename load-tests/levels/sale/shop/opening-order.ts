@@ -3,9 +3,8 @@
  * waits until a new system is ready, because an empty Redis must load the seat map first.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandError } from '@seatlog/local-stack';
 import type { Journal } from '@seatlog/audit';
-import { errorMessage } from '@seatlog/runtime';
+import { CommandError, errorMessage } from '@seatlog/runtime';
 import { BookingApi, Buyer, type Order } from '@seatlog/shop-client';
 
 /** The shop asks for pauses of a second, which suit a crowd. The whole test waits for this buyer. */

@@ -1,6 +1,6 @@
 /** Starts the system for one sale. */
 import { totalmem } from 'node:os';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { type Plan, settingsOfCells } from '../../../engine/plan/plan.ts';

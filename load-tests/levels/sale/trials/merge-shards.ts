@@ -2,8 +2,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { readJournal } from '@seatlog/audit';
-import { CommandError } from '@seatlog/local-stack';
-import { readTextFile } from '@seatlog/runtime';
+import { CommandError, readTextFile } from '@seatlog/runtime';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { Plan } from '../../../engine/plan/plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';

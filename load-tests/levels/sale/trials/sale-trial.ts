@@ -2,9 +2,9 @@
 import { loadavg } from 'node:os';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { CommandError, query, until } from '@seatlog/local-stack';
+import { query, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
-import { abortable, systemSleep } from '@seatlog/runtime';
+import { abortable, CommandError, systemSleep } from '@seatlog/runtime';
 import { checkRedis, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
 import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';

@@ -1,6 +1,7 @@
 /** The short turns that a warm shop takes after its test, while a list compares it with other shops. */
 import { Journal, waitUntilIdle } from '@seatlog/audit';
-import { CommandError, until } from '@seatlog/local-stack';
+import { until } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { putOnSale } from '@seatlog/provisioning';
 import { BookingApi } from '@seatlog/shop-client';
 import type { StackEndpoints } from '@seatlog/ticketing-stack';

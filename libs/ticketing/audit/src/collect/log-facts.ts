@@ -8,7 +8,7 @@ import {
   waitingRoom,
 } from '@seatlog/booking';
 import { type Admin, batchesUntil, type Codec, type ConsumedRecord, type KafkaClient } from '@seatlog/kafka-client';
-import { CommandError } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 import { attemptOf } from '@seatlog/payments';
 import type { Logged, LogFacts } from '../facts.ts';
 import type { Scope } from './scopes.ts';

@@ -1,5 +1,4 @@
 import type { KafkaClient } from '@seatlog/kafka-client';
-import { CommandError } from '@seatlog/local-stack';
 import {
   createPaymentGateway,
   InProcessGateway,
@@ -8,7 +7,7 @@ import {
   type ProviderName,
   providerOf,
 } from '@seatlog/payments';
-import { errorMessage } from '@seatlog/runtime';
+import { CommandError, errorMessage } from '@seatlog/runtime';
 import { readConfiguration } from '@seatlog/service';
 import { z } from 'zod';
 import type { AuditFacts, ProviderFacts } from '../facts.ts';

@@ -1,5 +1,6 @@
 /** No check compares two events, so the audit can take a few events at a time, and needs memory only for those. */
-import { CommandError, query } from '@seatlog/local-stack';
+import { query } from '@seatlog/local-stack';
+import { CommandError } from '@seatlog/runtime';
 
 /** Seats and reservations together. One event can exceed it, and is then alone in its scope. */
 const MAX_ROWS_PER_SCOPE = 200_000;
