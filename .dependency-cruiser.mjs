@@ -30,6 +30,7 @@ const sortedLibraries = [
   'libs/kafka/client/src/consumer',
   'libs/platform/service/src',
   'libs/ticketing/waiting-room/src',
+  'load-tests/levels/sale',
 ];
 
 const root = import.meta.dirname;

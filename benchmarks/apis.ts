@@ -5,7 +5,7 @@
  * event of the demo. The shops take turns, and that of another checkout has one API. The brokers do not sync their writes.
  */
 import path from 'node:path';
-import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { callerPath } from './runner/parameters.ts';

@@ -16,7 +16,7 @@ import { reservationCreatedEvents, reservationEvents } from '@seatlog/booking';
 import { openDatabase } from '@seatlog/booking-database';
 import { backUp, slowDown } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
-import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { CpuMeter } from '@seatlog/load-tests/instruments';
 import { query, startApp, until, wipeDataDirectory } from '@seatlog/local-stack';
 import { withThisOne } from './runner/parameters.ts';
 import { median, percent, printReport, table, thousands, times } from './runner/report.ts';

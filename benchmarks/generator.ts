@@ -5,12 +5,8 @@
  * and ignores the body of the response. The generator builds each order, parses the response, and records both.
  */
 import { join } from 'node:path';
-import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
-import { defaultSettings } from '@seatlog/load-tests/engine/plan/settings';
-import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/buyers/generator-main';
-import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/trials/sale-load';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
-import { programFile } from '@seatlog/local-stack';
+import { RemoteObject } from '@seatlog/load-tests/instruments';
+import { createVenue, defaultSettings, startGenerator } from '@seatlog/load-tests';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import type { Peer, SeenRequest } from './generator/peers-main.ts';
 import { printReport, table, times } from './runner/report.ts';
@@ -39,7 +35,7 @@ async function cpuMicros(pid: number, send: () => Promise<number>): Promise<numb
 
 await using shop = new RemoteObject<Peer>(PEER);
 await using peer = new RemoteObject<Peer>(PEER);
-await using generator = new RemoteObject<GeneratorMethods>(programFile('lab-buyers'), GENERATOR_OPTIONS);
+await using generator = startGenerator();
 const url = await shop.call('listen');
 const venue = createVenue('gala', (rounds + 1) * perSecond * SECONDS);
 await generator.call('prepare', {

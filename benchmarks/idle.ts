@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withoutGhostBuyers } from '@seatlog/demo';
-import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { CpuMeter } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
 import { withThisOne } from './runner/parameters.ts';

@@ -10,7 +10,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { auditShop } from '@seatlog/audit';
 import { orderNumberOf } from '@seatlog/booking';
-import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { CpuMeter } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
 import { residentBytes } from './footprint/resident-memory.ts';
 import { median, printReport, table, thousands, times } from './runner/report.ts';

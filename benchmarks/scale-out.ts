@@ -8,7 +8,7 @@
  */
 import path from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { createVenue } from '@seatlog/load-tests';
 import { freePort, localUrl, startApp, startRedisCluster, until } from '@seatlog/local-stack';
 import { systemSleep } from '@seatlog/runtime';
 import { BookingApi, type ListedRow } from '@seatlog/shop-client';

@@ -5,7 +5,7 @@
  * Use half the rate that `seatlog load --find-limit` finds, and 1h before a release. Requires Linux.
  */
 import { auditShop, waitUntilIdle } from '@seatlog/audit';
-import { procNumber } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { procNumber } from '@seatlog/load-tests/instruments';
 import { configureSimulator } from '@seatlog/payments';
 import { printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';

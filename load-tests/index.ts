@@ -1,4 +1,4 @@
-/** The lab, for the commands `seatlog load`, `seatlog lab` and `seatlog plan`. */
+/** The lab, for the command line, the demo and the benchmarks. */
 export { commandLine } from './engine/plan/command-line.ts';
 export { LoadWindow } from './levels/broker/load-window.ts';
 export { ProduceWorkload } from './levels/broker/produce-workload.ts';
@@ -38,8 +38,8 @@ export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine
 export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
 export { maxOpenFiles } from './engine/machine/network-limits.ts';
 export { checkMachineIsFree } from './engine/runner/machine-lock.ts';
-export { levelOf, planRun, runLab, thresholdNames } from './lab.ts';
-export { detectableDifference } from './engine/statistics/difference.ts';
+export { levelOf, mergeShards, planRun, runLab, thresholdNames } from './lab.ts';
+export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
 export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
 export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './deprecated.ts';
@@ -66,3 +66,15 @@ export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts'
 export type { ShopAccess } from './levels/sale/trials/target-trial.ts';
 export { answerOutput } from './report/list-answer.ts';
 export { junitReport } from './report/junit-report.ts';
+export { priceOfAcksAll } from './engine/statistics/acks-theory.ts';
+export { faultFamilies, FaultTarget, NamedFaults, namedFaultTraits } from './levels/faults/index.ts';
+export { experiments, type Finding, isExperimentName, type Replay } from './levels/scenarios/index.ts';
+export type { AcceptedOrder, LoadResult } from './levels/sale/buyers/generator.ts';
+export { startGenerator } from './levels/sale/buyers/start-generator.ts';
+export type { TallySecond } from './levels/sale/buyers/tally.ts';
+export { STALL_MS, stallDatabase } from './levels/sale/faults/stall-database.ts';
+export { explain } from './levels/sale/outcomes/failures.ts';
+export { AcksHistory, setSwitches } from './levels/sale/shop/api-switches.ts';
+export { placeOpeningOrder } from './levels/sale/shop/opening-order.ts';
+export { addLatencies } from './levels/sale/trials/add-loads.ts';
+export { createVenue } from './levels/sale/venue.ts';

@@ -69,6 +69,10 @@ export function planRun(matrix: Matrix, origin: Pick<Plan, 'name' | 'command'>):
   return createPlan(matrix, level, externalServices(), { ...origin, run, createdAt, seed, fingerprint: fingerprint() });
 }
 
+/** Loads its code on demand, because most commands of the lab do not need the trials of a sale. */
+export const mergeShards: typeof import('./levels/sale/trials/merge-shards.ts').mergeShards = async (...shards) =>
+  (await import('./levels/sale/trials/merge-shards.ts')).mergeShards(...shards);
+
 export function thresholdNames(level: Level): readonly string[] {
   return [...verdictNames, ...figureNames, ...level.figures];
 }

@@ -6,7 +6,7 @@ import { apis, batchLastOffset, batchSizeInBytes, encodeRequest } from '@seatlog
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import type { Child } from './child.ts';
 import { timed } from './process-cpu.ts';
-import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
+import { RawClient } from '@seatlog/load-tests/instruments';
 import { makeBatch, responseSize, startBareServer } from './produce-comparison.ts';
 import { createTopic } from './topics.ts';
 

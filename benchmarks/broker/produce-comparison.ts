@@ -7,7 +7,7 @@ import { apis, encodeRequest, ErrorCode, MemoryRecordsBuilder } from '@seatlog/k
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { type Child, startChild } from './child.ts';
 import { timed } from './process-cpu.ts';
-import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
+import { RawClient } from '@seatlog/load-tests/instruments';
 import { assertRecordCount, createTopic, deleteTopic, waitForFileDeletion } from './topics.ts';
 
 export interface ProduceResult {

@@ -1,8 +1,7 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describeMachine, fingerprint } from '@seatlog/load-tests';
-import { medianAndRange } from '@seatlog/load-tests/engine/statistics/difference';
+import { describeMachine, fingerprint, medianAndRange } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
 import { thousands } from '../runner/report.ts';

@@ -2,7 +2,7 @@ import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { until } from '@seatlog/local-stack';
 import type { Child } from '../broker/child.ts';
 import { makeBatch, makeFrame, pieceOf, responseSize, startBareServer } from '../broker/produce-comparison.ts';
-import { RawClient } from '@seatlog/load-tests/levels/broker/raw-client';
+import { RawClient } from '@seatlog/load-tests/instruments';
 import { assertRecordCount, createTopic } from '../broker/topics.ts';
 
 export const RECORDS_PER_BATCH = 16;

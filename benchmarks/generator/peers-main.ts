@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
-import { serveObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import { serveObject } from '@seatlog/load-tests/instruments';
 
 export interface SeenRequest {
   readonly path: string;

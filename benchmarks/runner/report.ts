@@ -1,6 +1,6 @@
 /** Figures and tables of the reports. */
 
-export { median } from '@seatlog/load-tests/engine/statistics/median';
+export { median } from '@seatlog/load-tests/instruments';
 
 export const percent = (share: number): string => `${(share * 100).toFixed(0)} %`;
 export const times = (ratio: number): string => `${ratio.toFixed(2)}x`;

@@ -1,5 +1,5 @@
 /** One turn of a shop: it gets orders, and the turn ends when they are confirmed and captured. */
-import { CpuMeter } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { CpuMeter } from '@seatlog/load-tests/instruments';
 import { query, until } from '@seatlog/local-stack';
 import type { Sale } from './sale.ts';
 

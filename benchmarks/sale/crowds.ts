@@ -1,7 +1,7 @@
 /** Crowds of four sizes against the whole shop. Their buyers are those of `seatlog load --crowd`. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { addLatencies } from '@seatlog/load-tests/levels/sale/trials/add-loads';
+import { addLatencies } from '@seatlog/load-tests';
 import { programFile, query, until } from '@seatlog/local-stack';
 import { thousands } from '../runner/report.ts';
 import { type CrowdResult, measureMinimalSale } from './minimal-crowds.ts';

@@ -1,15 +1,17 @@
 /** A shop with three brokers and acks=all, and the lab's generator in front of it. */
 import path from 'node:path';
 import { Journal } from '@seatlog/audit';
-import { defaultSettings, type Settings } from '@seatlog/load-tests';
-import { RemoteObject } from '@seatlog/load-tests/engine/generator/remote-object';
-import type { GeneratorEvent, LoadResult } from '@seatlog/load-tests/levels/sale/buyers/generator';
-import type { GeneratorMethods } from '@seatlog/load-tests/levels/sale/buyers/generator-main';
-import { placeOpeningOrder } from '@seatlog/load-tests/levels/sale/shop/opening-order';
-import { GENERATOR_OPTIONS } from '@seatlog/load-tests/levels/sale/trials/sale-load';
-import type { TallySecond } from '@seatlog/load-tests/levels/sale/buyers/tally';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
-import { programFile, repositoryRoot } from '@seatlog/local-stack';
+import {
+  createVenue,
+  defaultSettings,
+  type LoadResult,
+  placeOpeningOrder,
+  type Settings,
+  startGenerator,
+  type TallySecond,
+} from '@seatlog/load-tests';
+import { RemoteObject } from '@seatlog/load-tests/instruments';
+import { repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
 import { temporaryFolder } from '../runner/temporary-folder.ts';
 import type { ShopMethods } from './shop-main.ts';
@@ -63,9 +65,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   // Release 0.1.0 has no sessions.
   const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
 
-  const generator = resources.use(
-    new RemoteObject<GeneratorMethods, GeneratorEvent>(programFile('lab-buyers'), GENERATOR_OPTIONS),
-  );
+  const generator = resources.use(startGenerator());
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
   let seatsLeft = 0;
   const openNextEvent = async (): Promise<void> => {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { serveObject } from '@seatlog/load-tests/engine/generator/remote-object';
+import { serveObject } from '@seatlog/load-tests/instruments';
 import type { Stack, startTicketing, TicketingOptions } from '@seatlog/ticketing-stack';
 
 let stack: Stack | undefined;

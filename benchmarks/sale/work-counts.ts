@@ -1,5 +1,5 @@
 /** Counters of the work that a shop has done since its start. Unlike CPU time, they do not depend on the machine. */
-import { procNumber } from '@seatlog/load-tests/engine/machine/process-cpu';
+import { procNumber } from '@seatlog/load-tests/instruments';
 import { query } from '@seatlog/local-stack';
 import { Redis } from 'ioredis';
 import type { Sale } from './sale.ts';

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { halveLog } from '@seatlog/load-tests/levels/faults';
+import { halveLog } from '@seatlog/load-tests/testing';
 import {
   defaultSettings,
   Drill,

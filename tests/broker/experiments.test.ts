@@ -8,16 +8,15 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
   type Experiment,
-  type Finding,
   LabHarness,
   lostAcks1,
   minIsr,
   paceOf,
-  type Replay,
   stoppedFollower,
   textReporter,
   tooSlow,
-} from '@seatlog/load-tests/levels/scenarios';
+} from '@seatlog/load-tests/testing';
+import type { Finding, Replay } from '@seatlog/load-tests';
 import { longUnless } from '../long-run.ts';
 
 const PACE = paceOf(0.4);

@@ -1,7 +1,7 @@
 // @module-tag long
 import { dirname, join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
-import { dumpLog } from '@seatlog/load-tests/levels/scenarios';
+import { dumpLog } from '@seatlog/load-tests/testing';
 import { type ClusterNode, until } from '@seatlog/local-stack';
 import { describe, expect, it } from 'vitest';
 import { AckedJournal } from './storage/acked-journal.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { type ClusterNode, combinedNodes, separateNodes } from '@seatlog/local-stack';
-import { dumpLog } from '@seatlog/load-tests/levels/scenarios';
+import { dumpLog } from '@seatlog/load-tests/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { longUnless } from '../long-run.ts';
 import { ThreeNodeCluster } from './three-node-cluster.ts';

@@ -1,5 +1,5 @@
 import { createClient, type KafkaClient, type Producer, type ProducerOptions } from '@seatlog/kafka-client';
-import { dumpLog } from '@seatlog/load-tests/levels/scenarios';
+import { dumpLog } from '@seatlog/load-tests/testing';
 import { type ClusterNode, nodeEndpoint, until } from '@seatlog/local-stack';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ThreeNodeCluster } from './three-node-cluster.ts';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { createClient } from '@seatlog/kafka-client';
 import { type ClusterNode, type PartitionStateResponse, separateNodes, until } from '@seatlog/local-stack';
-import { dumpLog } from '@seatlog/load-tests/levels/scenarios';
+import { dumpLog } from '@seatlog/load-tests/testing';
 import { describe, expect, it } from 'vitest';
 import { ThreeNodeCluster } from './three-node-cluster.ts';
 

@@ -12,8 +12,8 @@ import {
 } from '@seatlog/booking';
 import type { Page } from 'playwright-core';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { findRun } from '@seatlog/load-tests/engine/run-folder/run-folder';
-import { sum } from '@seatlog/load-tests/engine/statistics/sum';
+import { findRun } from '@seatlog/load-tests';
+import { sum } from '@seatlog/load-tests/instruments';
 import { Command, isolateLab } from '../command.ts';
 import { Shop } from '../sale/faults/shop.ts';
 import { expectAccessible } from './axe.ts';

@@ -5,14 +5,14 @@ import { pathToFileURL } from 'node:url';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import axe from 'axe-core';
 import { expect, it } from 'vitest';
-import { htmlReport } from '@seatlog/load-tests/report/html-report';
-import { summarizeRun } from '@seatlog/load-tests/engine/statistics/summarize-run';
-import { runWithAllCharts } from '@seatlog/load-tests/engine/testing/synthetic-run';
+import { renderReport, runWithAllCharts } from '@seatlog/load-tests/testing';
+import { summarizeRun } from '@seatlog/load-tests';
 import { launchChromium } from '@seatlog/test-services/chromium';
 
 it('the report of the lab is accessible on a phone without a network', { tags: 'chromium' }, async () => {
   const file = join(folderOfTest(), 'report.html');
-  writeFileSync(file, htmlReport(summarizeRun(runWithAllCharts([3]))));
+  const report = await renderReport(summarizeRun(runWithAllCharts([3])), 'html');
+  writeFileSync(file, report['report.html'] ?? '');
   await using browser = await launchChromium();
   const page = await browser.newPage({ viewport: { width: 360, height: 740 }, offline: true });
   // The policy of the page blocks all scripts and requests, and reports them here.

@@ -1,7 +1,7 @@
 // @module-tag long
 import { until } from '@seatlog/local-stack';
 import { BookingApi, createSession } from '@seatlog/shop-client';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { createVenue } from '@seatlog/load-tests';
 import { By } from 'selenium-webdriver';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SaleStack } from '../sale/faults/sale-stack.ts';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, request as forward } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { createVenue } from '@seatlog/load-tests';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { BookingApi, createSession, Fan, SeatMap, Site } from '@seatlog/shop-client';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';

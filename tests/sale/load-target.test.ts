@@ -2,10 +2,8 @@
 /** Load-tests a running shop. Requires built apps (npm run build). */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { steadyNow } from '@seatlog/load-tests/engine/generator/steady-clock';
-import { BrokerObserver } from '@seatlog/load-tests/levels/sale/observers/broker-observer';
-import { silentBrokers } from '@seatlog/load-tests/levels/sale/causes/members';
-import { createVenue } from '@seatlog/load-tests/levels/sale/venue';
+import { BrokerObserver, silentBrokers, steadyNow } from '@seatlog/load-tests/testing';
+import { createVenue } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { startTicketing } from '@seatlog/ticketing-stack';
 import { expect, it, vi } from 'vitest';

@@ -9,8 +9,7 @@ import {
   saleSettingsSchema,
   type GhostBuyers as Settings,
 } from '@seatlog/contracts';
-import { ControlError, ControlServer } from '@seatlog/load-tests/server/control-server';
-import { addLabRoutes } from '@seatlog/load-tests/server/lab-routes';
+import { addLabRoutes, ControlError, ControlServer } from '@seatlog/load-tests/server';
 import type { ControlRoom } from './control-room/control-room.ts';
 import type { GhostBuyers } from './ghosts/ghost-buyers.ts';
 import { LastErrors } from './logs/last-errors.ts';

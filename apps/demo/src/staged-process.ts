@@ -1,5 +1,5 @@
 /** What the stage and the control room need of a shop. The demo has child processes, and Compose has containers. */
-import { ControlError } from '@seatlog/load-tests/server/control-server';
+import { ControlError } from '@seatlog/load-tests/server';
 import type { SupervisedProcess } from '@seatlog/local-stack';
 import type { Stack, StackEndpoints } from '@seatlog/ticketing-stack';
 import type { StageRequest } from '@seatlog/view-contracts';

@@ -8,6 +8,7 @@ import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { parseMix, profiles } from './buyers/profiles.ts';
+import { startGenerator } from './buyers/start-generator.ts';
 import { needs, saleFaults, victimOf } from './faults/sale-faults.ts';
 import {
   failsBroker,
@@ -84,11 +85,11 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
           }
           if (build && !built.has(context.plan)) await buildApps(context.signal, context.onProgress);
           built.add(context.plan);
-          // Other commands of the lab do not need the clients of HTTP and Redis.
+          // Other commands of the lab do not need the trials of a sale.
           const { SaleTrial } = await import('./trials/sale-trial.ts');
           shops ??= new (await import('./shop/sale-shops.ts')).SaleShops(context);
           // The generator loads its code while the shop starts.
-          const generator = (await import('./trials/sale-load.ts')).startGenerator();
+          const generator = startGenerator();
           try {
             return new SaleTrial(context, settings, seed, await shops.open(settings), generator);
           } catch (error) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { KafkaClient } from '@seatlog/kafka-client';
-import { readEndOffsets, readToEnd } from '@seatlog/load-tests/levels/checks/read-to-end';
+import { readEndOffsets, readToEnd } from '@seatlog/load-tests/testing';
 
 interface TopicDigest {
   /** By partition. */

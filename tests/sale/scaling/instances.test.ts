@@ -3,7 +3,7 @@
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setSwitches } from '@seatlog/load-tests/levels/sale/shop/api-switches';
+import { setSwitches } from '@seatlog/load-tests';
 import { startRedisCluster } from '@seatlog/local-stack';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { expect, it, onTestFinished } from 'vitest';

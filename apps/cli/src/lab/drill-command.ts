@@ -1,6 +1,13 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { faultFamilies } from '@seatlog/load-tests/levels/faults';
-import { commandLine, type DrillReport, drillOutput, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
+import {
+  commandLine,
+  drillOutput,
+  type DrillReport,
+  faultFamilies,
+  parseMatrix,
+  type Plan,
+  planRun,
+} from '@seatlog/load-tests';
 import { CommandError, inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';

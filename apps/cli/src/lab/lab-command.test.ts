@@ -1,6 +1,6 @@
 // @module-tag long
 import { Command } from '@commander-js/extra-typings';
-import type { Finding } from '@seatlog/load-tests/levels/scenarios';
+import type { Finding } from '@seatlog/load-tests';
 import { describe, expect, it } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 import { defineDrill, planDrill } from './drill-command.ts';

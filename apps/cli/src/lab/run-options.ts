@@ -1,6 +1,5 @@
 import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { saleFaultNames, type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
-import { namedFaultTraits } from '@seatlog/load-tests/levels/faults';
+import { namedFaultTraits, saleFaultNames, type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
 import { exactKeyValue } from '../arguments.ts';
 
 /** Options whose value is not a list. */

@@ -1,6 +1,13 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { commandLine, parseMatrix, planRun, unknownName } from '@seatlog/load-tests';
-import { experiments, isExperimentName, type Replay } from '@seatlog/load-tests/levels/scenarios';
+import {
+  commandLine,
+  experiments,
+  isExperimentName,
+  parseMatrix,
+  planRun,
+  type Replay,
+  unknownName,
+} from '@seatlog/load-tests';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { runScript } from './run-script.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '@seatlog/load-tests/levels/scenarios';
+import type { Finding } from '@seatlog/load-tests';
 
 export function verdictLines(findings: readonly Finding[]): readonly string[] {
   return findings.flatMap(({ rule, statement, held, expected, found }) => {

@@ -17,6 +17,7 @@ import {
   limitOf,
   mainAttempt,
   maxOpenFiles,
+  mergeShards,
   RunFolder,
   runLab,
   type RunSummary,
@@ -27,7 +28,6 @@ import {
   ticketingLevel,
   writeReports,
 } from '@seatlog/load-tests';
-import { mergeShards } from '@seatlog/load-tests/levels/sale/trials/merge-shards';
 import { externalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { secondText } from '../lab/live-view.ts';

@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { Admin, KafkaClientError, Producer } from '@seatlog/kafka-client';
-import { LatencyHistogram } from '@seatlog/load-tests/engine/generator/latency-histogram';
+import { LatencyHistogram } from '@seatlog/load-tests/instruments';
 import { bytes, integer, milliseconds, requiredNames, unescaped } from '../arguments.ts';
 import { producerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';

@@ -1,4 +1,4 @@
-import { LatencyHistogram } from '@seatlog/load-tests/engine/generator/latency-histogram';
+import { LatencyHistogram } from '@seatlog/load-tests/instruments';
 
 /** Kafka's tools call 2^20 bytes a megabyte. */
 export const MEGABYTE = 1024 * 1024;

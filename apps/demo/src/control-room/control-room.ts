@@ -7,9 +7,8 @@ import {
   openDatabase,
 } from '@seatlog/booking-database';
 import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
-import { stallDatabase } from '@seatlog/load-tests/levels/sale/faults/stall-database';
-import { ControlError } from '@seatlog/load-tests/server/control-server';
+import { plural, stallDatabase } from '@seatlog/load-tests';
+import { ControlError } from '@seatlog/load-tests/server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import { performanceName } from '@seatlog/seating-plans';
 import type {

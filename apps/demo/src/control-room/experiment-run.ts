@@ -1,8 +1,7 @@
 /** Runs one guided experiment (L25) with the controls that a visitor has, and puts them back afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { median } from '@seatlog/load-tests/engine/statistics/median';
-import { sum } from '@seatlog/load-tests/engine/statistics/sum';
-import { STALL_MS } from '@seatlog/load-tests/levels/sale/faults/stall-database';
+import { median, sum } from '@seatlog/load-tests/instruments';
+import { STALL_MS } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { conclusionOf, type ExperimentPlan, type StepPlan } from './experiments.ts';

@@ -1,6 +1,5 @@
 /** The guided experiments (L25): their questions, their steps, and what theory expects of each step. Pure. */
-import { priceOfAcksAll } from '@seatlog/load-tests/engine/statistics/acks-theory';
-import { STALL_MS } from '@seatlog/load-tests/levels/sale/faults/stall-database';
+import { priceOfAcksAll, STALL_MS } from '@seatlog/load-tests';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
 import type { Experiment, ExperimentId, ExperimentStep, SaleSettings } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';

@@ -1,7 +1,7 @@
 /** Faults of the broker that leads the most partitions of the orders (L12). */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
-import { ControlError } from '@seatlog/load-tests/server/control-server';
+import { ControlError } from '@seatlog/load-tests/server';
 import type { ControlMark, StagedSale } from '@seatlog/contracts';
 import { askToRun, type StagedProcess } from '../staged-process.ts';
 import { describePartitions } from './order-log.ts';

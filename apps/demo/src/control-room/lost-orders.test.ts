@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AcksHistory } from '@seatlog/load-tests/levels/sale/shop/api-switches';
+import { AcksHistory } from '@seatlog/load-tests';
 import { LostOrders, type LossSources } from './lost-orders.ts';
 import { describeOrders } from './spike-outcome.ts';
 import { Tickets } from './tickets.ts';

@@ -1,10 +1,9 @@
 /** What the control room remembers of the sale (L10, L13): its seconds, its changes, and the fate of each order. */
 import { type BookingDatabase, CatalogueRepository, committedAt, OrderRepository } from '@seatlog/booking-database';
 import type { KafkaClient } from '@seatlog/kafka-client';
-import { explain } from '@seatlog/load-tests/levels/sale/outcomes/failures';
+import { AcksHistory, explain } from '@seatlog/load-tests';
 import type { PaymentGateway } from '@seatlog/payments';
 import type { ControlMark, EventLosses, LostOrder, SpikeSecond, StagedSale } from '@seatlog/contracts';
-import { AcksHistory } from '@seatlog/load-tests/levels/sale/shop/api-switches';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
 import { LostOrders } from './lost-orders.ts';
 import { readOrderIds, readUnread } from './order-log.ts';

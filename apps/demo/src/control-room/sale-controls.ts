@@ -5,9 +5,8 @@
  */
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin } from '@seatlog/kafka-client';
-import { plural } from '@seatlog/load-tests/engine/statistics/numbers';
-import { AcksHistory, setSwitches } from '@seatlog/load-tests/levels/sale/shop/api-switches';
-import { ControlError } from '@seatlog/load-tests/server/control-server';
+import { AcksHistory, plural, setSwitches } from '@seatlog/load-tests';
+import { ControlError } from '@seatlog/load-tests/server';
 import { LocalStackError } from '@seatlog/local-stack';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import type { Simulated } from '@seatlog/view-contracts';

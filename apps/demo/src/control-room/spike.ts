@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { commandLine, type LabEvent, labDirectory } from '@seatlog/load-tests';
-import type { AcceptedOrder } from '@seatlog/load-tests/levels/sale/buyers/generator';
+import { type AcceptedOrder, commandLine, labDirectory, type LabEvent } from '@seatlog/load-tests';
 import { programFile } from '@seatlog/local-stack';
 import type { SpikeSecond, SpikeStatus } from '@seatlog/contracts';
 import { FileTail } from '../logs/file-tail.ts';

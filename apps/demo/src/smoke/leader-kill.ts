@@ -1,5 +1,5 @@
 import { reservationEvents } from '@seatlog/booking';
-import { FaultTarget, NamedFaults } from '@seatlog/load-tests/levels/faults';
+import { FaultTarget, NamedFaults } from '@seatlog/load-tests';
 import type { LocalCluster } from '@seatlog/local-stack';
 
 /** The default of `broker.session.timeout.ms`. */

@@ -18,7 +18,7 @@ import {
   type Violation,
 } from '@seatlog/audit';
 import { BookingApi, Buyer, waitForSeatMap } from '@seatlog/shop-client';
-import { type LatencyFigures, LatencyHistogram } from '@seatlog/load-tests/engine/generator/latency-histogram';
+import { type LatencyFigures, LatencyHistogram } from '@seatlog/load-tests/instruments';
 import type { LeaderKill } from './leader-kill.ts';
 import { planSmoke, smokeSize } from './plan.ts';
 import { TaskRunner } from './task-runner.ts';

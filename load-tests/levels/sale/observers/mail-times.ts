@@ -3,7 +3,7 @@ import { query } from '@seatlog/local-stack';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
 import { timeFigures } from '../buyers/fans.ts';
-import { settle } from '../trials/sale-load.ts';
+import { settle } from './decision-source.ts';
 
 /** Longer than mails stay paused after a crowd has gone. */
 const QUIET_MS = 20_000;

@@ -12,7 +12,7 @@ import { type BookingApi, isTerminal } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Decision, Decisions } from '../outcomes/confirmations.ts';
 import type { AcceptedOrder } from '../buyers/generator.ts';
-import type { DecisionSource } from '../trials/sale-load.ts';
+import type { DecisionSource } from './decision-source.ts';
 
 /** In requests per second. The `rough` rate is for a caller that later gets the exact times from the database. */
 const MAX_RATES = { exact: 100, rough: 15 };

@@ -5,7 +5,7 @@
 import { query } from '@seatlog/local-stack';
 import type { Decisions } from '../outcomes/confirmations.ts';
 import type { DatabaseClock } from './database-clock.ts';
-import type { DecisionSource } from '../trials/sale-load.ts';
+import type { DecisionSource } from './decision-source.ts';
 
 const DECIDED = "FROM orders WHERE event_id = ANY($1) AND status <> 'PENDING'";
 /**

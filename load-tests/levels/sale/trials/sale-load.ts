@@ -1,9 +1,7 @@
 /** Runs the generator in its own process, against the lab's shop or any other. */
 import { addAbortListener } from 'node:events';
-import { programFile } from '@seatlog/local-stack';
 import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
 import { curveSchedule } from '../../../engine/generator/arrival-schedule.ts';
-import { RemoteObject } from '../../../engine/generator/remote-object.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import { Standstills } from '../../../engine/machine/standstills.ts';
@@ -20,15 +18,11 @@ import { judgeSale } from '../causes/bottleneck.ts';
 import type { FanSecond } from '../causes/fan-time.ts';
 import type { MeasuredSale } from '../causes/measured-sale.ts';
 import { paceOf } from '../causes/pace.ts';
-import {
-  type Confirmations,
-  type Decisions,
-  measureConfirmations,
-  type OrderTimes,
-} from '../outcomes/confirmations.ts';
+import { type Confirmations, type Decisions, measureConfirmations } from '../outcomes/confirmations.ts';
 import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
-import type { GeneratorEvent, GeneratorJob, LoadResult } from '../buyers/generator.ts';
-import type { GeneratorMethods } from '../buyers/generator-main.ts';
+import type { GeneratorJob, LoadResult } from '../buyers/generator.ts';
+import { type SaleGenerator, startGenerator } from '../buyers/start-generator.ts';
+import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import { largerSale } from '../pace/larger-sale.ts';
 import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
 import { PaceSearch } from '../pace/pace-search.ts';
@@ -38,11 +32,6 @@ import type { Checked } from '../verdict/sale-verdict.ts';
 import type { ShopObserver } from '../observers/shop-observer.ts';
 import { eventIdsOf } from '../venue.ts';
 
-/**
- * Waiting buyers survive garbage collections. With the default size of the young generation, copying them pauses the
- * generator for up to 120 ms every two seconds, and the pauses would count as latency of the system.
- */
-export const GENERATOR_OPTIONS = ['--max-semi-space-size=4'];
 const MIN_SERVED_SHARE = 0.97;
 /** If the last response comes later than this after the last arrival, requests have queued up. */
 const MAX_OVERRUN_MS = 500;
@@ -50,49 +39,14 @@ const MAX_OVERRUN_MS = 500;
 const BISECTIONS = 2;
 /** How long an interrupted test waits for the confirmations of its last orders. */
 const STOP_SETTLE_MS = 1000;
-const SETTLE_INTERVAL_MS = 200;
 
 export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'>;
-
-/** Knows when the accepted orders were decided. */
-export interface DecisionSource {
-  count(): number | Promise<number>;
-  /** May leave out other orders than these. */
-  read(orders: readonly OrderTimes[]): Decisions | Promise<Decisions>;
-}
-
-/** Resolves when `accepted` orders are decided, or none has been for `quietMs`. */
-export async function settle(
-  source: Pick<DecisionSource, 'count'>,
-  accepted: number,
-  quietMs: number,
-  signal: AbortSignal,
-  intervalMs = SETTLE_INTERVAL_MS,
-) {
-  let decided = -1;
-  let progressAt = performance.now();
-  while (performance.now() - progressAt < quietMs) {
-    const current = await source.count();
-    if (current >= accepted) return;
-    if (current > decided) {
-      decided = current;
-      progressAt = performance.now();
-    }
-    await systemSleep(intervalMs, signal);
-  }
-}
 
 /** What is known about a sale after its check. */
 export interface Aftermath extends Pick<Checked, 'lostOrderIds' | 'unfinished'> {
   readonly decisions: Decisions;
   readonly observedUntil: number;
   readonly peakCores: ReadonlyMap<string, number>;
-}
-
-export type SaleGenerator = RemoteObject<GeneratorMethods, GeneratorEvent>;
-
-export function startGenerator(): SaleGenerator {
-  return new RemoteObject(programFile('lab-buyers'), GENERATOR_OPTIONS);
 }
 
 export class SaleLoad implements AsyncDisposable {

@@ -31,7 +31,8 @@ import {
   readOrders,
 } from '../verdict/outside-check.ts';
 import { profiles } from '../buyers/profiles.ts';
-import { checkAccepted, hasKeptUp, SaleLoad, settle } from './sale-load.ts';
+import { checkAccepted, hasKeptUp, SaleLoad } from './sale-load.ts';
+import { settle } from '../observers/decision-source.ts';
 import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
 import type { TallySecond } from '../buyers/tally.ts';
