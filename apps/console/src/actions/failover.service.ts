@@ -1,21 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConflictException, Injectable } from '@nestjs/common';
 import type { PartitionName, ProduceRequest, ProduceResult } from '@seatlog/view-contracts';
+import { FollowerHold, type StagedBroker } from '@seatlog/view-contracts/follower-hold';
 import { ClusterService } from '../cluster/cluster.service.ts';
 import { StageService } from '../stage/stage.service.ts';
 import { ProduceService } from './produce.service.ts';
 
-/**
- * Longer than `replica.fetch.wait.max.ms`. Otherwise the leader would put the records into the sockets of the paused
- * followers, as the response to their last fetch.
- */
-const LAST_FETCH_MS = 900;
 const APPEND_TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 /** Time for a visitor to see the records before the leader dies. */
 const DISPLAY_MS = 600;
 
-/** Kills a leader while it has records that its followers lack. By hand, that is hardly possible within a session timeout. */
+/** Kills a leader while it has records that its followers lack. */
 @Injectable()
 export class FailoverService {
   #isRunning = false;
@@ -36,17 +32,19 @@ export class FailoverService {
     await using cleanup = new AsyncDisposableStack();
     this.#isRunning = true;
     cleanup.defer(() => void (this.#isRunning = false));
-    for (const follower of replicas.filter((id) => id !== leader)) {
-      await this.stage.act(`broker-${follower}`, { action: 'pause' });
-      cleanup.defer(async () => void (await this.stage.act(`broker-${follower}`, { action: 'resume' })));
-    }
-    await delay(LAST_FETCH_MS);
+    const hold = cleanup.use(new FollowerHold());
+    await hold.begin(replicas.filter((id) => id !== leader).map((id) => this.#broker(`broker-${id}`)));
     const appended = this.#waitForAppend(request);
     const sent = this.producer.produce({ ...request, asOneBatch: true });
     await Promise.race(request.acks === '1' ? [sent] : [sent, appended]);
     await delay(DISPLAY_MS);
-    await this.stage.act(`broker-${leader}`, { action: 'kill' });
+    await hold.killLeader(this.#broker(`broker-${leader}`));
     return sent;
+  }
+
+  #broker(name: string): StagedBroker {
+    const act = (action: keyof StagedBroker) => () => this.stage.act(name, { action });
+    return { pause: act('pause'), resume: act('resume'), kill: act('kill') };
   }
 
   async #waitForAppend(name: PartitionName): Promise<void> {

@@ -3,12 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
 import { ControlError } from '@seatlog/load-tests/server';
 import type { ControlMark, StagedSale } from '@seatlog/contracts';
+import { FollowerHold } from '@seatlog/view-contracts/follower-hold';
 import { askToRun, type StagedProcess } from '../staged-process.ts';
 import { describePartitions } from './order-log.ts';
 
 /** Both are below the session timeout, after which the followers would leave the ISR and could not take over. */
 const HOLD_MS = 3500;
-/** Longer than `replica.fetch.wait.max.ms`, because the response to a follower's last fetch still reaches its socket. */
+/** Well beyond the last fetch of the followers, so that the leader has accepted many orders that they lack. */
 export const HOLD_BEFORE_KILL_MS = 2000;
 const ELECTION_TIMEOUT_MS = 20_000;
 /** A broker needs this long to start and catch up on a very busy machine. */
@@ -30,7 +31,8 @@ export class LeaderFaults {
   readonly #admin: Admin;
   readonly #brokers: readonly StagedProcess[];
   readonly #mark: Mark;
-  #hold: { readonly leader: StagedProcess; readonly timer: NodeJS.Timeout } | null = null;
+  #hold: { readonly leader: StagedProcess; readonly followers: FollowerHold; readonly timer: NodeJS.Timeout } | null =
+    null;
 
   constructor(admin: Admin, brokers: readonly StagedProcess[], mark: Mark) {
     this.#admin = admin;
@@ -41,7 +43,7 @@ export class LeaderFaults {
   /** `used` is the number of partitions that get orders. */
   async holdFollowers(used = Infinity): Promise<void> {
     const leader = await this.#begin({ holdMs: HOLD_MS, kills: false }, used);
-    this.#pauseFollowers(leader);
+    await this.#pauseFollowers(leader, 0);
     this.#mark('hold', `Followers of ${leader.status.name} held for ${HOLD_MS / 1000} s`);
   }
 
@@ -50,19 +52,16 @@ export class LeaderFaults {
     const fault = { holdMs: holdsFirst ? HOLD_BEFORE_KILL_MS : 0, kills: true };
     const leader = this.#hold?.leader ?? (await this.#begin(fault, used));
     if (holdsFirst && this.#hold === null) {
-      this.#pauseFollowers(leader);
-      await sleep(HOLD_BEFORE_KILL_MS);
+      await this.#pauseFollowers(leader, HOLD_BEFORE_KILL_MS);
       await beforeKill?.();
       // Another request has killed it meanwhile.
       if (this.step !== 'holding') return;
     }
     const wasHeld = this.#hold !== null;
-    const killed = leader.kill();
+    const killed = this.#hold?.followers.killLeader(leader) ?? leader.kill();
     this.#endHold('recovering');
     this.#mark('kill', `Leader ${leader.status.name} killed${wasHeld ? ' while its followers were held' : ''}`);
-    // The followers must not fetch from a leader that is still alive.
     await killed;
-    if (wasHeld) this.#resumeAll();
     void this.#restart(leader);
   }
 
@@ -95,17 +94,17 @@ export class LeaderFaults {
       .join(' && ');
   }
 
-  #pauseFollowers(leader: StagedProcess): void {
-    for (const broker of this.#brokers) if (broker !== leader) broker.pause();
+  #pauseFollowers(leader: StagedProcess, waitMs: number): Promise<void> {
+    const followers = new FollowerHold();
     const timer = setTimeout(() => {
-      this.#resumeAll();
+      void followers.disposeAsync();
       this.#endHold(null);
     }, HOLD_MS);
-    this.#hold = { leader, timer };
-  }
-
-  #resumeAll(): void {
-    for (const broker of this.#brokers) broker.resume();
+    this.#hold = { leader, followers, timer };
+    return followers.begin(
+      this.#brokers.filter((broker) => broker !== leader),
+      waitMs,
+    );
   }
 
   #endHold(next: StagedSale['fault']): void {
