@@ -1,4 +1,4 @@
-/** The life of a queue (Q1, Q13). Nothing else decides that one opens, draws or closes. ARCHITECTURE.md has the diagram. Pure. */
+/** The life of a queue (Q1, Q13). Nothing else decides that one opens, draws or closes. The README has the diagram. Pure. */
 import type { QueueRecordOf, SaleTimes } from '@seatlog/booking';
 import { OLD_QUEUE_MS, type Queue, TURN_MS } from '../queue/queue.ts';
 import type { Room } from '../room.ts';
