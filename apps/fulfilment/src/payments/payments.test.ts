@@ -22,16 +22,7 @@ import {
   ReportRepository,
   TicketRepository,
 } from '@seatlog/booking-database';
-import {
-  cancelled,
-  type DatabaseFixture,
-  databaseFixture,
-  EVENT,
-  orderOf,
-  PRICE,
-  seat,
-  until,
-} from '@seatlog/booking-database/testing';
+import { cancelled, databaseFixture, EVENT, orderOf, PRICE, seat, until } from '@seatlog/booking-database/testing';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
@@ -53,11 +44,11 @@ import { SettlementService } from './settlement.service.ts';
 const resources = new AsyncDisposableStack();
 const never = new AbortController().signal;
 const published: PaymentEvent[] = [];
-let fixture: DatabaseFixture;
-let payments: PaymentRepository;
-let orderRepository: OrderRepository;
-let cancellations: CancellationRepository;
-let catalogue: CatalogueRepository;
+const fixture = resources.use(await databaseFixture());
+const payments = new PaymentRepository(fixture.database);
+const orderRepository = new OrderRepository(fixture.database);
+const cancellations = new CancellationRepository(fixture.database);
+const catalogue = new CatalogueRepository(fixture.database);
 let provider: LocalSimulator;
 let client: KafkaClient;
 let producer: ReturnType<KafkaClient['producer']>;
@@ -65,11 +56,6 @@ let orphans: OrphansService;
 let seats = 0;
 
 beforeAll(async () => {
-  fixture = resources.use(await databaseFixture());
-  payments = new PaymentRepository(fixture.database);
-  orderRepository = new OrderRepository(fixture.database);
-  cancellations = new CancellationRepository(fixture.database);
-  catalogue = new CatalogueRepository(fixture.database);
   provider = resources.use(await startSimulator({ random: () => 0.4 }));
   provider.configure({ refundDelayMs: 0 });
   const topics = [paymentEvents, reservationEvents].map(({ name }) => ({ name }));
