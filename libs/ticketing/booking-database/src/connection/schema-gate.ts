@@ -50,8 +50,9 @@ export function openGatedDatabase(options: DatabaseOptions, { health, logger, st
         problem = reason;
         logger.warn({ reason }, 'waiting for the schema');
       });
+  const isWaiting = (): boolean => problem !== null && !stopping.aborted;
   const keepChecking = async (): Promise<void> => {
-    while (problem !== null && !stopping.aborted) await sleep(RETRY_MS, undefined, { ref: false }).then(check);
+    while (isWaiting()) await sleep(RETRY_MS, undefined, { ref: false }).then(check);
   };
   const checked = check();
   void checked.then(keepChecking);
