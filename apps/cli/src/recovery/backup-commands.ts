@@ -1,8 +1,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { HARMS } from '@seatlog/recovery/harms';
 import { abortable } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { harmNames } from './harm-names.ts';
-import { HARMS } from './harms.ts';
 
 const DATABASE = `Without --data, it uses the database in DATABASE_URL, else the running demo.`;
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
+import { HARMS } from '@seatlog/recovery/harms';
 import { commaSeparated } from '../arguments.ts';
-import { HARMS } from './harms.ts';
 
 /** Parses the value of `--accept`. */
 export function harmNames(text: string, previous: readonly string[] = []): readonly string[] {

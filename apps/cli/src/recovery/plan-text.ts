@@ -1,10 +1,17 @@
 /** Prints the plan of a restore. */
 import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
-import { objectsAfter, shopObjects } from '@seatlog/recovery';
-import { tablesAmong } from './dump-file.ts';
-import { type Harm, idsOf, missingSecrets, ownerOf, type PlanFacts } from './restore-plan.ts';
-import type { PlanNames } from './restore-shop.ts';
-import type { ShopContents } from './shop-contents.ts';
+import {
+  type Harm,
+  idsOf,
+  missingSecrets,
+  objectsAfter,
+  ownerOf,
+  type PlanFacts,
+  type PlanNames,
+  type ShopContents,
+  shopObjects,
+  tablesAmong,
+} from '@seatlog/recovery/operations';
 
 const MAX_LISTED = 10;
 

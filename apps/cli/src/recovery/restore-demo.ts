@@ -1,9 +1,9 @@
 /** `seatlog demo --restore`. It runs when the stores are ready, and before any service starts. */
 import { writeFileSync } from 'node:fs';
+import { readContents } from '@seatlog/recovery/operations';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
 import { restoreInto } from './run-restore.ts';
-import { readContents } from './shop-contents.ts';
 import { demoSecretFile, secretIn, type TargetShop } from './target-shop.ts';
 
 export async function restoreDemo(

@@ -1,7 +1,7 @@
+import { takeBackup } from '@seatlog/recovery/operations';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { abridged } from './plan-text.ts';
-import { takeBackup } from './take-backup.ts';
 import { findTargetShop, whereSecretIs } from './target-shop.ts';
 
 export async function runBackup(context: Context, path = '.', options: { readonly data?: string }): Promise<void> {

@@ -1,12 +1,19 @@
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { countDeleted, countRecords, databaseConsumers, servicesOf, workersOf } from '@seatlog/recovery';
+import {
+  countUnrecordedOrders,
+  type Findings,
+  type RecoverOptions,
+  type RecoverReport,
+  recoverShop,
+  type Stores,
+  type UnknownSale,
+} from '@seatlog/recovery/operations';
 import { SeatLock } from '@seatlog/seat-lock';
 import { auditEndpoints, findEndpoints } from '../audit/run-audit.ts';
 import type { Context } from '../context.ts';
 import { describeStall } from '../doctor/work-checks.ts';
 import { withDatabase } from '../shop-database.ts';
-import { type RecoverOptions, type RecoverReport, recoverShop } from './recover-shop.ts';
-import { countUnrecordedOrders, type Findings, type Stores, type UnknownSale } from './recovery-findings.ts';
 
 const STALLED_AFTER_MS = 15_000;
 const REDIS_OPTIONS = { clientName: 'seatlog-recover', lockTtlMs: 1, commandTimeoutMs: 30_000 } as const;

@@ -1,12 +1,11 @@
 import { createInterface } from 'node:readline/promises';
 import { LocalStackError } from '@seatlog/local-stack';
+import { type PlanFacts, type RestoreDialogue, type RestoreOptions, restoreShop } from '@seatlog/recovery/operations';
 import { terminalLines } from '@seatlog/runtime';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { describeHarm, describePlan, summarize } from './plan-text.ts';
-import type { PlanFacts } from './restore-plan.ts';
-import { type RestoreDialogue, type RestoreOptions, restoreShop } from './restore-shop.ts';
 import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
 
 /** Returns whether `seatlog recover` should follow. */

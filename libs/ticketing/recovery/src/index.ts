@@ -1,12 +1,8 @@
 /**
  * Keeps the database in step with the log. `positions/` stores the position of each consumer with its results, and replays
- * the records that a restored database lacks. `restore/` has the SQL that replaces the shop's tables with a backup.
+ * the records that a restored database lacks. Backups, restores and `recover` are exported by operations.ts.
  */
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
-export { describeObject, objectsAfter, selectObjects, type ShopObject, shopObjects } from './restore/shop-objects.ts';
-export { ACCESS_FAILURE } from './restore/restore-access.ts';
-export { COPY_SCHEMA, migrateCopy } from './restore/migrate-copy.ts';
-export { sqlAfterRestore, sqlBeforeRestore, sqlToMigrateRestored } from './restore/restore-script.ts';
 export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
 export {
   correctedPositions,

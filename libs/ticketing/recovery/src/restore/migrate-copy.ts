@@ -2,7 +2,7 @@
 import { readMigrations } from '@seatlog/booking-database';
 import { applyPending, type MigrationSession } from '@seatlog/provisioning';
 import pg from 'pg';
-import { inSchema, type ShopObject } from './shop-objects.ts';
+import { inSchema, type ShopObject } from '../backup/shop-objects.ts';
 
 /** The name is fixed, so that a restore finds and drops the copy of one that was killed. */
 export const COPY_SCHEMA = 'seatlog_restore_copy';

@@ -4,7 +4,7 @@
  * statements on its copy of the tables, so the plan knows which of them fail.
  */
 import pg from 'pg';
-import { selectObjects, type ShopObject } from './shop-objects.ts';
+import { selectObjects, type ShopObject } from '../backup/shop-objects.ts';
 
 const { escapeIdentifier, escapeLiteral } = pg;
 

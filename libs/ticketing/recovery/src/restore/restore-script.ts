@@ -3,9 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { isOwnMigration, type Migration } from '@seatlog/booking-database';
 import { concurrentIndexesOf, type MigrationPlan, sqlInRestore, sqlToFinish } from '@seatlog/provisioning';
 import pg from 'pg';
+import { inSchema, selectObjects } from '../backup/shop-objects.ts';
 import { requiredConsumers } from '../positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
-import { inSchema, selectObjects } from './shop-objects.ts';
 
 const { escapeIdentifier, escapeLiteral } = pg;
 /** For all tables together. Attempts are short, so that PostgreSQL never ends a deadlock by aborting the restore. */

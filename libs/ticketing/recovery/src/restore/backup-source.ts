@@ -5,8 +5,8 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { errorMessage, OperationError } from '@seatlog/runtime';
-import type { Caller } from './caller.ts';
-import { OTHER_FILE } from './dump-file.ts';
+import type { Caller } from '../backup/caller.ts';
+import { OTHER_FILE } from '../backup/dump-file.ts';
 
 /** By the first bytes of the file. */
 const DECOMPRESSORS = [

@@ -8,17 +8,10 @@ import {
   KafkaClientError,
   securityFromEnvironment,
 } from '@seatlog/kafka-client';
-import {
-  compareWithLog,
-  type ConsumerIdentity,
-  correctedPositions,
-  countDeleted,
-  databaseConsumers,
-  gapsToEnd,
-  hasLostRecords,
-  readGaps,
-  workersOf,
-} from '@seatlog/recovery';
+import { type ConsumerIdentity, databaseConsumers, workersOf } from '../positions/consumers.ts';
+import { correctedPositions, countDeleted, gapsToEnd, hasLostRecords } from '../positions/gaps.ts';
+import { readGaps } from '../positions/read-gaps.ts';
+import { compareWithLog } from '../positions/record-ids.ts';
 import type { ShopContents } from './shop-contents.ts';
 
 export interface TopicPreview<Value> {

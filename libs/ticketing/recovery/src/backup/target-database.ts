@@ -1,6 +1,6 @@
-import { selectObjects, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { CommandError, OperationError } from '@seatlog/runtime';
 import { query } from './query.ts';
+import { selectObjects, type ShopObject, shopObjects } from './shop-objects.ts';
 
 /** The database that a backup is taken of, or restored into. */
 export interface TargetDatabase {

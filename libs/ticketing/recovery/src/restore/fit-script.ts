@@ -1,6 +1,6 @@
 /** Fits the script of pg_restore to the database that runs it. */
-import type { DumpFile } from './dump-file.ts';
-import { quoteName } from './target-database.ts';
+import type { DumpFile } from '../backup/dump-file.ts';
+import { quoteName } from '../backup/target-database.ts';
 
 /** The comment that pg_restore writes before each object, and after the last one. */
 const HEADING = /^-- (?:(?:Data for )?Name: (.*); Type: ([A-Z ]+); Schema: |PostgreSQL database dump complete)/;

@@ -1,9 +1,9 @@
 /** Reads an archive of pg_dump. It may be of a whole database, of which only the shop's tables are used. */
 import { isOwnMigration, MigrationError, readMigrations } from '@seatlog/booking-database';
 import { type MigrationPlan, planMigrations } from '@seatlog/provisioning';
-import { describeObject, objectsAfter, type ShopObject, shopObjects } from '@seatlog/recovery';
 import { OperationError } from '@seatlog/runtime';
 import { installRemedy, type PostgresPrograms, ProgramError } from './postgres-programs.ts';
+import { describeObject, objectsAfter, type ShopObject, shopObjects } from './shop-objects.ts';
 
 export const OTHER_FILE = 'name a file of `seatlog backup`, or of pg_dump --format=custom';
 /** The major version of PostgreSQL whose programs read every format so far. */

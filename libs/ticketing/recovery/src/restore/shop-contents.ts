@@ -1,6 +1,6 @@
 /** What the plan of a restore must know about the tables of a shop. The same queries read a backup and the database. */
-import type { Position } from '@seatlog/recovery';
-import { query } from './query.ts';
+import { query } from '../backup/query.ts';
+import type { Position } from '../positions/gaps.ts';
 
 interface Reservation {
   readonly id: string;

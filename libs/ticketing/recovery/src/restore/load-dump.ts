@@ -9,19 +9,15 @@ import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
 import { isOwnMigration } from '@seatlog/booking-database';
 import { END_WITH_CLIENT } from '@seatlog/provisioning';
-import {
-  ACCESS_FAILURE,
-  COPY_SCHEMA,
-  sqlAfterRestore,
-  sqlBeforeRestore,
-  sqlToMigrateRestored,
-} from '@seatlog/recovery';
 import { OperationError } from '@seatlog/runtime';
-import { type DumpFile, explainUnreadable } from './dump-file.ts';
+import { type DumpFile, explainUnreadable } from '../backup/dump-file.ts';
+import type { PostgresPrograms } from '../backup/postgres-programs.ts';
+import type { TargetDatabase } from '../backup/target-database.ts';
 import { fitScript } from './fit-script.ts';
-import type { PostgresPrograms } from './postgres-programs.ts';
+import { COPY_SCHEMA } from './migrate-copy.ts';
+import { ACCESS_FAILURE } from './restore-access.ts';
+import { sqlAfterRestore, sqlBeforeRestore, sqlToMigrateRestored } from './restore-script.ts';
 import { CONTENTS_SCRIPT, parseContents, type ShopContents } from './shop-contents.ts';
-import type { TargetDatabase } from './target-database.ts';
 
 const PSQL = ['--no-psqlrc', '--quiet', '--no-password', '--set=ON_ERROR_STOP=1', '--tuples-only', '--no-align'];
 /** psql prints this when it has run the whole script. */

@@ -1,8 +1,12 @@
 /** A recovery (T15, T17). The services do most of the work, and it can be interrupted and repeated. */
 import { reservationEvents } from '@seatlog/booking';
 import { CatalogueRepository, type ServiceStall, StuckWorkRepository } from '@seatlog/booking-database';
-import { countDeleted, GroupOffsets, PositionRepository, skipMissingRecords, workersOf } from '@seatlog/recovery';
 import { systemSleep } from '@seatlog/runtime';
+import { GroupOffsets } from '../group-offsets.ts';
+import { workersOf } from '../positions/consumers.ts';
+import { countDeleted } from '../positions/gaps.ts';
+import { PositionRepository } from '../positions/position-repository.ts';
+import { skipMissingRecords } from '../positions/skip-records.ts';
 import { type Findings, findUnknownSales, readFindings, type Stores, type UnknownSale } from './recovery-findings.ts';
 
 export interface RecoverOptions {

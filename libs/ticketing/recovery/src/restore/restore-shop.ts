@@ -4,17 +4,17 @@ import { dirname, resolve } from 'node:path';
 import { DatabaseRefusedError, isOwnMigration } from '@seatlog/booking-database';
 import { type MigrationSession, openMigrationSession } from '@seatlog/provisioning';
 import { errorMessage, OperationError } from '@seatlog/runtime';
-import { fileDestination, fileIn, writeTo } from './backup-destination.ts';
+import { fileDestination, fileIn, writeTo } from '../backup/backup-destination.ts';
+import type { Caller } from '../backup/caller.ts';
+import { type DumpFile, readDump } from '../backup/dump-file.ts';
+import { PostgresPrograms, ProgramError } from '../backup/postgres-programs.ts';
+import { checkPgDump, dumpTables } from '../backup/take-backup.ts';
+import { checkReplaceable, describeDatabase, type TargetDatabase } from '../backup/target-database.ts';
 import { openBackup } from './backup-source.ts';
-import type { Caller } from './caller.ts';
-import { type DumpFile, readDump } from './dump-file.ts';
 import { replaceTables, type Trial, tryDump } from './load-dump.ts';
-import { PostgresPrograms, ProgramError } from './postgres-programs.ts';
 import { previewReplay, type ReplayPreview, type ShopBrokers } from './replay-preview.ts';
 import { findHarms, type Harm, type PlanFacts, undoHarm } from './restore-plan.ts';
 import { readContents, type ShopContents } from './shop-contents.ts';
-import { checkPgDump, dumpTables } from './take-backup.ts';
-import { checkReplaceable, describeDatabase, type TargetDatabase } from './target-database.ts';
 import { obstacleToCopy, seesPresentShop, upgradeDump, WITHOUT_OWN_MIGRATIONS } from './upgrade-dump.ts';
 
 export interface RestoreOptions {

@@ -7,13 +7,13 @@
 import { join } from 'node:path';
 import { isOwnMigration, MigrationError } from '@seatlog/booking-database';
 import type { MigrationSession } from '@seatlog/provisioning';
-import { COPY_SCHEMA, migrateCopy } from '@seatlog/recovery';
 import { OperationError } from '@seatlog/runtime';
-import { type DumpFile, readDump } from './dump-file.ts';
+import { type DumpFile, readDump } from '../backup/dump-file.ts';
+import type { PostgresPrograms } from '../backup/postgres-programs.ts';
+import { query } from '../backup/query.ts';
+import { quoteName, type TargetDatabase } from '../backup/target-database.ts';
 import { loadCopy } from './load-dump.ts';
-import type { PostgresPrograms } from './postgres-programs.ts';
-import { query } from './query.ts';
-import { quoteName, type TargetDatabase } from './target-database.ts';
+import { COPY_SCHEMA, migrateCopy } from './migrate-copy.ts';
 
 export const WITHOUT_OWN_MIGRATIONS =
   'nothing has changed; restore the backup into an empty database without your newer migrations, provision that with them, and restore a backup of the result';

@@ -2,17 +2,13 @@
 import { type BookingDatabase, CatalogueRepository, LogLossRepository } from '@seatlog/booking-database';
 import { type KafkaClient, KafkaClientError } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
-import {
-  compareWithLog,
-  type ConsumerIdentity,
-  type Gap,
-  gapsOf,
-  hasLostRecords,
-  type LogLoss,
-  PositionRepository,
-  RestoreWatch,
-} from '@seatlog/recovery';
 import type { SeatLock } from '@seatlog/seat-lock';
+import type { ConsumerIdentity } from '../positions/consumers.ts';
+import { type Gap, hasLostRecords } from '../positions/gaps.ts';
+import { type LogLoss, PositionRepository } from '../positions/position-repository.ts';
+import { compareWithLog } from '../positions/record-ids.ts';
+import { gapsOf } from '../positions/recovery-machine.ts';
+import { RestoreWatch } from '../positions/restore-watch.ts';
 
 export interface Stores {
   readonly database: BookingDatabase;
