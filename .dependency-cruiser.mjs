@@ -29,9 +29,12 @@ const labLayers = {
 const sortedLibraries = [
   'libs/kafka/client/src/consumer',
   'libs/platform/service/src',
+  'libs/ticketing/recovery/src',
   'libs/ticketing/waiting-room/src',
   'load-tests/levels/sale',
 ];
+
+const operations = '^libs\\/ticketing\\/recovery\\/src\\/(backup|restore|recover|operations)[/.]';
 
 const root = import.meta.dirname;
 const readManifest = (folder) => JSON.parse(fs.readFileSync(path.join(root, folder, 'package.json'), 'utf8'));
@@ -162,6 +165,13 @@ export default {
       severity: 'error',
       from: { path: '^libs\\/kafka\\/testkit\\/', pathNot: isTest },
       to: { path: '^libs\\/broker\\/', pathNot: '^libs\\/broker\\/server\\/src\\/embedded\\.ts$' },
+    },
+    {
+      name: 'operations-are-for-the-command-line',
+      comment: 'The services import the library `recovery`, but must not load its backups, restores and `recover`.',
+      severity: 'error',
+      from: { pathNot: [isTest, '^apps\\/cli\\/', operations] },
+      to: { path: operations },
     },
     {
       name: 'broker-config-stands-alone',

@@ -88,6 +88,8 @@ describe('module boundaries', () => {
         'libs/broker/server/src/config/load.ts': importOf('../embedded.ts'),
         'libs/broker/server/src/handlers/fetch.ts': 'export const value = 1;\n',
         'libs/broker/server/src/transactions/markers.ts': importOf('../handlers/fetch.ts'),
+        'libs/ticketing/recovery/src/backup/dump.ts': 'export const value = 1;\n',
+        'libs/ticketing/recovery/src/replay.ts': importOf('./backup/dump.ts'),
         'libs/kafka/protocol/src/inner.ts': 'export const value = 1;\n',
         'libs/platform/runtime/src/one.ts': "import { two } from './two.ts';\nexport const one = () => two;\n",
         'libs/platform/runtime/src/two.ts': "import { one } from './one.ts';\nexport const two = () => one;\n",
@@ -102,6 +104,10 @@ describe('module boundaries', () => {
     it("imports that make the broker's folders depend on each other", () => {
       expect(output).toContain('broker-config-stands-alone: libs/broker/server/src/config/load.ts');
       expect(output).toContain('broker-handlers-are-on-top: libs/broker/server/src/transactions/markers.ts');
+    });
+
+    it('the code of a backup in what the services load', () => {
+      expect(output).toContain('operations-are-for-the-command-line: libs/ticketing/recovery/src/replay.ts');
     });
 
     it('circular imports', () => {
