@@ -8,20 +8,19 @@
  *    `--rounds 9`, these are 10,000 and 100,000 orders.
  */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readFileSync } from 'node:fs';
 import { audit, collectFacts, waitUntilIdle } from '@seatlog/audit';
 import { reservationCreatedEvents, reservationEvents } from '@seatlog/booking';
 import { openDatabase } from '@seatlog/booking-database';
 import { backUp, slowDown } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { CpuMeter } from '@seatlog/load-tests/instruments';
-import { query, startApp, until, wipeDataDirectory } from '@seatlog/local-stack';
+import { query, startApp, until } from '@seatlog/local-stack';
 import { withThisOne } from './runner/parameters.ts';
 import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { repeat, takeTurns } from './runner/rounds.ts';
+import { temporaryFolder } from './runner/temporary-folder.ts';
 import { type Sale, startSale } from './sale/sale.ts';
 
 const MS_PER_ROW = [20, 100, 2000];
@@ -91,7 +90,7 @@ async function publish({ endpoints, eventId }: Sale, seatIds: readonly string[])
 async function replay(sale: Sale, restore: () => Promise<void>) {
   const { databaseUrl: DATABASE_URL, redisUrl: REDIS_URL, brokers: BROKERS } = sale.endpoints;
   await using cleanUp = new AsyncDisposableStack();
-  const dataDirectory = cleanUp.adopt(mkdtempSync(path.join(tmpdir(), 'seatlog-replay-')), wipeDataDirectory);
+  const dataDirectory = cleanUp.use(temporaryFolder('replay')).path;
   const environment = { DATABASE_URL, REDIS_URL, BROKERS, GROUP_INSTANCE_ID: WORKER };
   const worker = cleanUp.adopt(await startApp({ app: WORKER, dataDirectory, environment }), (server) => server.stop());
   const { pid, logFile } = worker.process;
@@ -148,6 +147,8 @@ const fast = subjects.map(({ name }, index) => ({
   ratio: median(turnsOf(index).map(({ perSecond }, round) => (ownTurns[round]?.perSecond ?? 0) / perSecond)),
 }));
 
+// The worker replays last, so it waits for the consumers of this service.
+signal(own.sale, 'refund-notifier', 'SIGCONT');
 // Each replay gets a new process, so that its memory is not that of an earlier one.
 signal(own.sale, WORKER, 'SIGTERM');
 const replays = [await replay(own.sale, restoreLast), await replay(own.sale, restoreAll)];

@@ -18,6 +18,7 @@ const BRIEF: Readonly<Record<string, string>> = {
   generator: '1 100',
   broker: '1 1',
   'order-cost': '--rate 10 --seconds 1 --rounds 1',
+  backlog: '--seconds 0 --records 2000 --rounds 1',
   settlement: '--delay 10 --rounds 1 --concurrency 2',
 };
 
