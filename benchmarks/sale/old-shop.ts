@@ -5,7 +5,7 @@ import { query, startPostgres } from '@seatlog/local-stack';
 import { migrate } from '@seatlog/provisioning';
 import { type Sale, type SaleOptions, startSale } from './sale.ts';
 
-export const SEATS_PER_EVENT = 2000;
+const SEATS_PER_EVENT = 2000;
 
 interface History {
   /** Performances that are on sale. */
