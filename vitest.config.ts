@@ -74,7 +74,7 @@ const shared = {
 const hasSystemTests = ['', 'tests'].includes(projectFolder);
 const unitFolders = projectFolder
   ? [hasSystemTests ? 'tests/repository' : projectFolder]
-  : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests'];
+  : ['libs/*/*/src', 'apps/*/src', 'tests/repository', 'load-tests', 'benchmarks'];
 const systemTimeouts = { testTimeout: 240_000, hookTimeout: 240_000 };
 /**
  * System tests that add network interfaces. Chromium aborts its requests whenever an address of the machine changes, so

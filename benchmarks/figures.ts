@@ -4,16 +4,16 @@
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
  * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `compose` is a smaller
- * sale in Compose, which gets only a row in the README.
+ * sale in Compose, and `spike` compares a crowd with the minimal sale.
  *
- * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README gets the
- * ratios to Kafka only if it has finished warming up, which can take 200 rounds.
+ * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README says so if
+ * Kafka has not finished warming up, which can take 200 rounds.
  *
- * Two options print the figures and change no file: `--headline` measures only `sale` and `crowd`,
+ * Two options print the figures and change no file: `--headline` measures only `sale`, `crowd` and `spike`,
  * and `--small` tries the set-up with few buyers.
  */
 import { errorMessage } from '@seatlog/runtime';
-import { headline, writePages } from './figures/blocks.ts';
+import { headline, tables, writePages } from './figures/blocks.ts';
 import { FIGURE_NAMES, type FigureName, MEASUREMENTS, type Results } from './figures/measurements.ts';
 import { readResults, saveResults } from './figures/saved-results.ts';
 import { printReport } from './runner/report.ts';
@@ -37,7 +37,7 @@ function measure(name: FigureName): void {
   }
 }
 
-const defaults: readonly FigureName[] = flags.headline ? ['sale', 'crowd'] : FIGURE_NAMES;
+const defaults: readonly FigureName[] = flags.headline ? ['sale', 'crowd', 'spike'] : FIGURE_NAMES;
 for (const name of named.length > 0 ? named : defaults) {
   try {
     measure(name);
@@ -47,4 +47,8 @@ for (const name of named.length > 0 ? named : defaults) {
   }
 }
 if (isPublished && Object.keys(results).length > 0) writePages(results);
-printReport(headline(results), { benchmark: 'figures', headline: headline(results), results });
+printReport(`${tables(results)}\n\n${headline(results)}`, {
+  benchmark: 'figures',
+  headline: headline(results),
+  results,
+});

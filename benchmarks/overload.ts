@@ -4,9 +4,9 @@
  * The API is limited to a share of one CPU, so that it is the bottleneck, and the generator can exceed it tenfold.
  * Orders that find no free connection within a second are not sent, as behind a proxy with a limit of connections.
  *
- * `--crowd` sends crowds of four sizes to the whole shop instead, without a limit. Each buyer has a connection of their own,
- * sends one order, and waits for up to ten seconds. The same crowds then go to the minimal sale, which shows what this
- * machine allows.
+ * `--crowd` sends a crowd for each of `--rates` to the whole shop instead, without a limit. Each buyer has a connection of
+ * their own, sends one order, and waits for up to ten seconds. The shop takes turns with the minimal sale, which gets the
+ * same crowds, and shows what this machine allows.
  */
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
@@ -25,10 +25,10 @@ const RECOVERY_SECONDS = 5;
 /** The rate of normal operation, as a share of the peak. */
 const CALM_SHARE = 0.4;
 
-const { checkout, crowd, cpu: share, seconds, connections } = readArguments('overload');
+const { checkout, crowd, rates, cpu: share, seconds, connections } = readArguments('overload');
 
 if (crowd) {
-  const report = await measureCrowds(seconds);
+  const report = await measureCrowds(rates, seconds);
   printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
   process.exit();
 }

@@ -4,80 +4,97 @@ import path from 'node:path';
 import { describeMachine, fingerprint, medianAndRange } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
-import { thousands } from '../runner/report.ts';
-import { ARRIVAL_SECONDS, type Result, type Results } from './measurements.ts';
+import { median, percent, thousands } from '../runner/report.ts';
+import { ARRIVAL_SECONDS, type FigureName, type Result, type Results } from './measurements.ts';
 
 type Row = readonly string[];
 type Format = (value: number) => string;
+type Blocks = Readonly<Partial<Record<FigureName, (result: Result) => string>>>;
 
 const wholeSeconds: Format = (ms) => thousands(ms / 1000);
 const seconds: Format = (ms) => (ms / 1000).toFixed(1);
 const ratio: Format = (value) => value.toFixed(2);
 
-/** A block without runs is undefined, and keeps its text. */
-const PAGES: Readonly<Record<string, Readonly<Record<string, (results: Results) => string | undefined>>>> = {
-  'README.md': { headline: (results) => results.sale && headline(results) },
-  'docs/performance.md': {
-    sale: ({ sale }) => sale && saleBlock(sale),
-    crowd: ({ crowd }) => crowd && crowdBlock(crowd),
-    kafka: ({ kafka }) => kafka && kafkaBlock(kafka),
-    followers: ({ followers }) => followers && followersBlock(followers),
-  },
+/** A seller that accepts this share of the buyers is limited by the load, and not by its speed. */
+const KEEPS_UP = 0.95;
+const MINIMAL_SALE_OMITS = `The minimal sale does less: it has no prices, sessions, seat map, mails or refunds, and it only notes each payment in
+its memory, while the shop calls a simulated provider over HTTP.`;
+
+const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
+const TABLES: Blocks = {
+  sale: (sale) => saleBlock(sale, 'one broker'),
+  compose: (sale) => saleBlock(sale, 'in Compose'),
+  crowd: crowdBlock,
+  spike: spikeBlock,
+  kafka: kafkaBlock,
+  followers: followersBlock,
 };
+export const PAGES: Readonly<Record<string, Blocks>> = { 'README.md': HEADLINE, 'docs/performance.md': TABLES };
 
 export function writePages(results: Results): void {
   for (const [page, blocks] of Object.entries(PAGES)) {
     const file = path.join(repositoryRoot, page);
-    let text = readFileSync(file, 'utf8');
-    for (const [name, write] of Object.entries(blocks)) {
-      const pattern = new RegExp(`(?<=<!-- figures: ${name} -->\\n)[^]*?(?=<!-- end -->)`);
-      if (!pattern.test(text)) throw new Error(`${page} has no block "${name}"`);
-      const block = write(results);
-      if (block !== undefined) text = text.replace(pattern, () => `${block}\n`);
-    }
-    writeFileSync(file, text);
+    writeFileSync(file, fillBlocks(readFileSync(file, 'utf8'), blocks, results));
   }
 }
 
-export function headline({ sale, crowd, kafka, compose }: Results): string {
-  const soldOut = (result: Result | undefined): string =>
-    `${figure(result, 'fans')} fans arrive in ${ARRIVAL_SECONDS} s. All ${figure(result, 'seats')} seats are **sold after ${figure(result, 'soldOutMs', wholeSeconds, ' s**')}, and none is sold twice.${describeMisses(result)}`;
-  const speed = (name: string): string => `**${figure(kafka, name, ratio, ' times**')}`;
-  // A Kafka that is still compiling its code would flatter Seatlog.
-  const isKafkaWarm = kafka?.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
-  const rows = [
-    [sale, soldOut(sale)],
-    [
-      crowd,
-      `Without pages or a queue, the shop accepts **${figure(crowd, 'acceptedPerSecond', thousands, ' orders per second**')}.`,
-    ],
-    [
-      isKafkaWarm ? kafka : undefined,
-      `The broker reads ${speed('readRatio')} and writes ${speed('writeRatio')} as fast as Apache Kafka in its best round.`,
-    ],
-    [compose, `In Compose, ${soldOut(compose)}`],
-  ] as const;
-  return markdownTable([
-    [`median (range) on ${fingerprint().cores} cores that all processes share`, 'runs', 'command'],
-    ...rows.flatMap(([result, text]) =>
-      result === undefined ? [] : [[text, String(result.runs.length), `\`${result.command}\``]],
-    ),
-  ]);
+/** A block without runs keeps its text, so each figure can be measured on its own. */
+export function fillBlocks(page: string, blocks: Blocks, results: Results): string {
+  return textsOf(blocks, results).reduce((text, [name, block]) => {
+    const pattern = new RegExp(`(?<=<!-- figures: ${name} -->\\n)[^]*?(?=<!-- end -->)`);
+    if (!pattern.test(text)) throw new Error(`The page has no block "${name}"`);
+    return text.replace(pattern, () => `${block}\n`);
+  }, page);
 }
 
-function describeMisses(sale: Result | undefined): string {
-  const misses = countMisses(sale);
-  return misses === 0 ? '' : ` ${misses} of the runs missed a [threshold](docs/performance.md#a-whole-sale).`;
+export const headline = (results: Results): string => joinBlocks(HEADLINE, results);
+export const tables = (results: Results): string => joinBlocks(TABLES, results);
+
+function joinBlocks(blocks: Blocks, results: Results): string {
+  return textsOf(blocks, results)
+    .map(([, text]) => text)
+    .join('\n\n');
 }
 
-function countMisses(sale: Result | undefined): number {
-  return sale?.runs.filter((run) => run['missedThreshold'] === 1).length ?? 0;
+function textsOf(blocks: Blocks, results: Results): (readonly [name: string, text: string])[] {
+  return Object.entries(blocks).flatMap(([name, write]) => {
+    const result = results[name as FigureName];
+    return result === undefined ? [] : [[name, write(result)] as const];
+  });
 }
 
-function saleBlock(sale: Result): string {
+function saleSentences(sale: Result): string {
+  return `**A whole sale.** ${figure(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and then queue, choose seats and pay. All ${figure(sale, 'seats')} seats are
+**sold after ${figure(sale, 'soldOutMs', wholeSeconds, ' s**', ` s in ${sale.runs.length} runs`)}, and none is sold twice. The shop and the fans share ${fingerprint().cores} cores.`;
+}
+
+function spikeSentences(spike: Result): string {
+  const [rate = NaN, own = NaN, best = NaN] = ['rate', 'ownAccepted', 'peerBest'].map((name) =>
+    median(valuesOf(spike, name)),
+  );
+  // A ratio to a peer that was not at its limit would flatter the shop.
+  const verdict =
+    best >= KEEPS_UP * rate
+      ? 'and so keeps up with the buyers'
+      : `so the shop reaches ${percent(own / best)} of its rate`;
+  return `**A spike.** ${thousands(rate)} buyers per second order without pages or a queue. The shop accepts
+**${figure(spike, 'ownAccepted', thousands, ' orders per second**', ` in ${spike.runs.length} runs`)}. The [minimal sale](examples/minimal-sale/README.md) gets the same
+load in turns. It accepts **${thousands(best)}** in its best run, ${verdict}.
+${MINIMAL_SALE_OMITS}`;
+}
+
+function kafkaSentences(kafka: Result): string {
+  const speed = (name: string, note?: string): string => `**${figure(kafka, name, ratio, ' times**', note)}`;
+  const isWarm = kafka.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
+  const caveat = isWarm ? '' : '\nThis comparison favours Seatlog, because Kafka had not finished warming up.';
+  return `**The broker.** Three brokers read ${speed('readRatio', ` in ${kafka.runs.length} runs`)} and write ${speed('writeRatio')} as fast
+as three nodes of Apache Kafka ${KAFKA_VERSION} in their best round. Neither system waits for the disk.${caveat}`;
+}
+
+function saleBlock(sale: Result, title: string): string {
   const row = (label: string, name: string, format?: Format): Row => [label, figure(sale, name, format)];
   return withMethod(sale, [
-    ['', 'one broker'],
+    ['', title],
     row('fans', 'fans'),
     row('seats', 'seats'),
     row('sold out after, s', 'soldOutMs', wholeSeconds),
@@ -86,7 +103,7 @@ function saleBlock(sale: Result): string {
     row('p99 of a place in the queue, s', 'placeP99Ms', seconds),
     row('p99 from Pay to the ticket, s', 'payToTicketP99Ms', seconds),
     row('fans who saw an error', 'errorFans'),
-    ['runs that missed a threshold', String(countMisses(sale))],
+    ['runs that missed a threshold', String(sale.runs.filter((run) => run['missedThreshold'] === 1).length)],
   ]);
 }
 
@@ -98,6 +115,25 @@ function crowdBlock(crowd: Result): string {
     ['p99 from sending the order until confirmed, s', figure(crowd, 'confirmP99Ms', seconds)],
     ['buyers without a response', figure(crowd, 'unservedBuyers')],
   ]);
+}
+
+function spikeBlock(spike: Result): string {
+  const row = (label: string, name: string, format?: Format): Row => [
+    label,
+    figure(spike, `own${name}`, format),
+    figure(spike, `peer${name}`, format),
+  ];
+  const table = withMethod(spike, [
+    [`${figure(spike, 'rate')} buyers per second`, 'the shop', 'the minimal sale'],
+    row('accepted orders per second', 'Accepted'),
+    row('p99 until a buyer is accepted or refused, s', 'P99Ms', seconds),
+    row('buyers without a response', 'Unserved'),
+  ]);
+  return `For comparison, one generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
+in turns. Here, both use the same three brokers, PostgreSQL and Redis. A turn ends when its payments are captured.
+${MINIMAL_SALE_OMITS}
+
+${table}`;
 }
 
 function kafkaBlock(kafka: Result): string {
@@ -131,12 +167,16 @@ function followersBlock(followers: Result): string {
   ]);
 }
 
-/** Returns the median with its unit, and the range if the runs differ. */
-function figure(result: Result | undefined, name: string, format: Format = thousands, unit = ''): string {
-  const values = result?.runs.flatMap((run) => run[name] ?? []) ?? [];
+/** Returns the median with its unit, and the range with its note if the runs differ. */
+function figure(result: Result, name: string, format: Format = thousands, unit = '', note = ''): string {
+  const values = valuesOf(result, name);
   if (values.length === 0) return 'not measured';
-  const [median, low, high] = medianAndRange(values).map(format);
-  return `${median}${unit}${low === high ? '' : ` (${low}–${high})`}`;
+  const [middle, low, high] = medianAndRange(values).map(format);
+  return `${middle}${unit}${low === high ? '' : ` (${low}–${high}${note})`}`;
+}
+
+function valuesOf({ runs }: Result, name: string): number[] {
+  return runs.flatMap((run) => run[name] ?? []);
 }
 
 function withMethod({ command, runs }: Result, rows: readonly Row[]): string {

@@ -1,10 +1,11 @@
 /** The commands behind the published figures, and the numbers that are taken from their reports. */
 import type { Attempt } from '@seatlog/load-tests';
 import type { Round } from '../kafka/contender.ts';
+import type { CrowdsReport } from '../sale/crowds.ts';
 import { reportOf } from './commands.ts';
 import { applyEvent, SEATLOG_IN_COMPOSE, startComposeShop } from './compose-shop.ts';
 
-export const FIGURE_NAMES = ['sale', 'crowd', 'kafka', 'followers', 'compose'] as const;
+export const FIGURE_NAMES = ['sale', 'crowd', 'spike', 'kafka', 'followers', 'compose'] as const;
 export type FigureName = (typeof FIGURE_NAMES)[number];
 
 /** The numbers of one run. */
@@ -49,12 +50,14 @@ type FollowersReport = Readonly<
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
+const crowdRate = ({ isSmall }: Options): number => (isSmall ? 20 : 1000);
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
 export const ARRIVAL_SECONDS = 60;
 
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
   crowd,
+  spike,
   kafka,
   followers,
   compose,
@@ -80,8 +83,8 @@ function compose(options: Options): Measurement {
   return { command: `docker compose run --rm seatlog ${load} ID`, run };
 }
 
-function crowd({ isSmall }: Options): Measurement {
-  const rate = isSmall ? 20 : 1000;
+function crowd(options: Options): Measurement {
+  const rate = crowdRate(options);
   const command = `seatlog load --crowd --rate ${rate} --seconds ${CROWD_SECONDS}`;
   const send = (): Run => {
     const { counts, figures, latencyMs } = reportOf(command) as LoadReport;
@@ -94,6 +97,28 @@ function crowd({ isSmall }: Options): Measurement {
     };
   };
   return { command, run: (count) => repeat(count, send) };
+}
+
+/** The runs are rounds in which the same shop and the same minimal sale take turns. */
+function spike(options: Options): Measurement {
+  const rate = crowdRate(options);
+  const rates = Array.from({ length: options.runs }, () => rate).join();
+  const command = `npm run bench -- overload --crowd --rates ${rates} --seconds ${CROWD_SECONDS}`;
+  const run = (count: number): Iterable<Run> => {
+    const { shop, minimal } = reportOf(command) as CrowdsReport;
+    const peerBest = Math.max(...minimal.map(({ acceptedPerSecond }) => acceptedPerSecond));
+    return shop.slice(0, count).map((own, round) => ({
+      rate,
+      ownAccepted: own.acceptedPerSecond,
+      ownP99Ms: own.waitMs.p99,
+      ownUnserved: own.noResponse,
+      peerAccepted: minimal[round]?.acceptedPerSecond,
+      peerP99Ms: minimal[round]?.waitMs.p99,
+      peerUnserved: minimal[round]?.noResponse,
+      peerBest,
+    }));
+  };
+  return { command, run };
 }
 
 /** The runs are rounds on the same two clusters, because Kafka needs minutes to warm up. */

@@ -77,10 +77,12 @@ export const BENCHMARKS = {
     positionals: { rounds: integer(7), requests: integer(3000) },
   },
   overload: {
-    measures: 'the orders that the booking API accepts when it is offered too many',
+    measures:
+      'the orders that the booking API accepts when it is offered too many; with --crowd, beside the minimal sale',
     positionals: { checkout: folder },
     options: {
       crowd: flag,
+      rates: value('300,600,1000,2000', positives),
       cpu: decimal(0.2, { min: 0.001, max: 1 }),
       seconds: decimal(15, { min: 1 }),
       connections: integer(512, { min: 1, max: 20_000 }),
@@ -182,7 +184,7 @@ export const BENCHMARKS = {
   },
   figures: {
     measures: 'all published figures',
-    positionals: { names: choices('sale', 'crowd', 'kafka', 'followers', 'compose') },
+    positionals: { names: choices('sale', 'crowd', 'spike', 'kafka', 'followers', 'compose') },
     options: {
       runs: integer(3),
       pace: optional('N', positive),

@@ -1,30 +1,49 @@
-/** Crowds of four sizes against the whole shop. Their buyers are those of `seatlog load --crowd`. */
-import { execFile } from 'node:child_process';
+/**
+ * Sends the same crowds to the whole shop and to the minimal sale, in turns. Both use the same brokers and stores. One
+ * generator serves both, because the lab's buyers know only the routes of the shop.
+ */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { addLatencies } from '@seatlog/load-tests';
-import { programFile, query, until } from '@seatlog/local-stack';
+import { programFile, query, repositoryRoot, until } from '@seatlog/local-stack';
+import { BookingApi, Destination, OwnConnections } from '@seatlog/shop-client';
 import { thousands } from '../runner/report.ts';
-import { type CrowdResult, measureMinimalSale } from './minimal-crowds.ts';
-import { startSale } from './sale.ts';
+import { takeTurns } from '../runner/rounds.ts';
+import { type Sale, startSale } from './sale.ts';
+import { type CrowdResult, sendCrowd } from './send-crowd.ts';
 
-const RATES = [300, 600, 1000, 2000];
-const UNSETTLED = "SELECT $1 - count(*) AS orders FROM payments WHERE status = 'CAPTURED'";
-const SETTLE_DEADLINE_MS = 300_000;
+const PATIENCE_MS = 10_000;
+/** Lets both sellers finish the work of their start, or of the previous crowd. */
+const PAUSE_MS = 5000;
+const SETTLING = { intervalMs: 500, timeoutMs: 300_000 };
+const CAPTURED = "SELECT count(*) FROM payments WHERE status = 'CAPTURED'";
+/** A seat of the minimal sale is a letter and a number of at most five digits. */
+const SEATS_PER_LETTER = 100_000;
 
-interface ShopResult extends CrowdResult {
+interface Seller {
+  /** Orders the next free seat on a new connection. Returns the status of the response, or null if there is none. */
+  readonly order: () => Promise<number | null>;
+  readonly countCaptured: () => Promise<number>;
+}
+
+interface Turn extends CrowdResult {
   /** From the end of the crowd until its last order is confirmed and captured. */
   readonly settledMs: number;
 }
 
-interface CrowdsReport {
-  readonly shop: readonly ShopResult[];
-  readonly minimal: readonly CrowdResult[];
+/** The entries with the same index are from the same crowd. */
+export interface CrowdsReport {
+  readonly shop: readonly Turn[];
+  readonly minimal: readonly Turn[];
 }
 
-/** Throws if the audit of the shop finds anything. */
-export async function measureCrowds(seconds: number): Promise<CrowdsReport> {
+/** Sends one crowd for each rate. Throws if the audit of the shop finds anything. */
+export async function measureCrowds(rates: readonly number[], seconds: number): Promise<CrowdsReport> {
   await using sale = await startSale({
-    seats: Math.ceil(seconds * RATES.length * Math.max(...RATES)),
+    seats: 1,
+    spareSeats: rates.reduce((sum, rate) => sum + Math.ceil(rate * seconds), 0),
     settings: { crowd: 'on' },
     seatMap: true,
     console: {},
@@ -33,30 +52,69 @@ export async function measureCrowds(seconds: number): Promise<CrowdsReport> {
     expectsCrowd: true,
   });
   const { brokers, databaseUrl, redisUrl, paymentSimulatorUrl } = sale.endpoints;
-  const crowds: ShopResult[] = [];
-  for (const rate of RATES) {
-    const { counts, otherRequests, fromSchedule, ofRefusals, sellingMs, beganAt } = await sale.offer(rate, seconds);
-    const accepted = crowds.reduce((sum, crowd) => sum + crowd.accepted, counts.acked);
-    const isSettled = async () => Number((await query(databaseUrl, UNSETTLED, [accepted])).rows[0]?.['orders']) <= 0;
-    await until('all payments are captured', isSettled, { intervalMs: 500, timeoutMs: SETTLE_DEADLINE_MS });
-    const { p50, p99 } = addLatencies([fromSchedule, ofRefusals]);
-    crowds.push({
-      offeredPerSecond: rate,
-      acceptedPerSecond: (1000 * counts.acked) / sellingMs,
-      accepted: counts.acked,
-      noResponse: otherRequests.noResponseBuyers + counts.dropped,
-      waitMs: { p50, p99 },
-      settledMs: Date.now() - beganAt - 1000 * seconds,
-    });
-  }
-  const env = {
-    BROKERS: brokers,
-    DATABASE_URL: databaseUrl,
-    REDIS_URL: redisUrl,
-    PAYMENT_SIMULATOR_URL: paymentSimulatorUrl,
+  const env = { BROKERS: brokers, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl };
+  using example = spawn(process.execPath, [path.join(repositoryRoot, 'examples', 'minimal-sale', 'main.ts')], {
+    env: { ...env, PORT: '0' },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exampleUrl = /http:\S+/.exec(String(await once(example.stdout, 'data')))?.[0] ?? '';
+  const sellers = [wholeShop(sale), minimalSale(exampleUrl)];
+  const pairs = await Array.fromAsync(rates, (rate, round) =>
+    takeTurns(sellers, round, (seller) => measureTurn(seller, rate, seconds)),
+  );
+  await promisify(execFile)(process.execPath, [programFile('seatlog'), 'audit'], {
+    env: { ...env, PAYMENT_SIMULATOR_URL: paymentSimulatorUrl },
+  });
+  return { shop: pairs.flatMap(([shop]) => shop ?? []), minimal: pairs.flatMap(([, minimal]) => minimal ?? []) };
+}
+
+/** A turn lasts until its orders are captured, so that their work does not slow down the other seller. */
+async function measureTurn({ order, countCaptured }: Seller, rate: number, seconds: number): Promise<Turn> {
+  await sleep(PAUSE_MS);
+  const before = await countCaptured();
+  const endsAt = performance.now() + 1000 * seconds;
+  const crowd = await sendCrowd(order, rate, seconds);
+  await until('all payments are captured', async () => (await countCaptured()) >= before + crowd.accepted, SETTLING);
+  return { ...crowd, settledMs: performance.now() - endsAt };
+}
+
+function wholeShop({ endpoints, eventId, spareSeatIds }: Sale): Seller {
+  const api = new BookingApi(endpoints.bookingApiUrl, 1);
+  let buyers = 0;
+  return {
+    async order() {
+      const seatIds = spareSeatIds.slice(buyers, buyers + 1);
+      buyers += 1;
+      const userId = `buyer-${buyers}`;
+      const buyer = api.forBuyer(PATIENCE_MS);
+      const request = { userId, idempotencyKey: userId, session: '', eventId, seatIds, card: 'good' } as const;
+      const { status } = await buyer.reserveAndWait(request);
+      await buyer.destroy();
+      return status;
+    },
+    countCaptured: async () => Number((await query(endpoints.databaseUrl, CAPTURED)).rows[0]?.['count']),
   };
-  await promisify(execFile)(process.execPath, [programFile('seatlog'), 'audit'], { env });
-  return { shop: crowds, minimal: await measureMinimalSale(env, RATES, seconds) };
+}
+
+function minimalSale(url: string): Seller {
+  const destination = new Destination(url);
+  let buyers = 0;
+  return {
+    async order() {
+      buyers += 1;
+      const seat = `${'ABC'.charAt(buyers / SEATS_PER_LETTER)}${buyers % SEATS_PER_LETTER}`;
+      const headers = { 'content-type': 'application/json', 'idempotency-key': seat };
+      const body = JSON.stringify({ seat, card: 'tok_ok' });
+      const buyer = new OwnConnections(destination, PATIENCE_MS);
+      const { status } = await buyer.send({ method: 'POST', path: '/orders', headers, body });
+      await buyer.destroy();
+      return status;
+    },
+    async countCaptured() {
+      const payments = (await (await fetch(`${url}/payments`)).json()) as Record<string, string>;
+      return Object.values(payments).filter((status) => status === 'captured').length;
+    },
+  };
 }
 
 /** The first row is the header. */
