@@ -32,7 +32,8 @@ const measure = async (): Promise<number> => {
   const { cpuMicros } = await timed([server.processId], () => Promise.all(Array.from({ length: CONNECTIONS }, send)));
   return cpuMicros / CONNECTIONS / REQUESTS_PER_CONNECTION;
 };
-const micros = await repeat(ROUNDS, measure, WARM_UP_ROUNDS).finally(() => pool.close());
+const micros = await repeat(ROUNDS, measure, WARM_UP_ROUNDS);
+await pool.close();
 const cpuMicros = median(micros);
 const min = Math.min(...micros);
 const max = Math.max(...micros);
