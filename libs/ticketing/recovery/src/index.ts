@@ -3,18 +3,9 @@
  * the records that a restored database lacks. Backups, restores and `recover` are exported by operations.ts.
  */
 export { GroupOffsets, listPartitions, type Offsets } from './group-offsets.ts';
-export { type ConsumerIdentity, databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
-export {
-  correctedPositions,
-  countDeleted,
-  countRecords,
-  type Gap,
-  gapsToEnd,
-  hasLostRecords,
-  type Position,
-  type TopicLog,
-} from './positions/gaps.ts';
-export { type LogLoss, PositionRepository } from './positions/position-repository.ts';
+export { databaseConsumers, servicesOf, workersOf } from './positions/consumers.ts';
+export { countDeleted, countRecords, hasLostRecords, type TopicLog } from './positions/gaps.ts';
+export { PositionRepository } from './positions/position-repository.ts';
 export { MESSAGE_ID_HEADER } from './positions/published-records.ts';
 export { readGaps } from './positions/read-gaps.ts';
 export { compareWithLog } from './positions/record-ids.ts';
