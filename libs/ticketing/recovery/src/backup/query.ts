@@ -6,5 +6,9 @@ export async function query(databaseUrl: string, text: string): Promise<pg.Query
   // The statement reports a connection that breaks.
   client.on('error', () => undefined);
   await client.connect();
-  return client.query(text).finally(() => client.end());
+  try {
+    return await client.query(text);
+  } finally {
+    await client.end();
+  }
 }
