@@ -16,10 +16,8 @@ const BRIEF: Readonly<Record<string, string>> = {
   database: '1 100',
   route: '1 50',
   generator: '1 100',
-  broker: '1 1',
   'order-cost': '--rate 10 --seconds 1 --rounds 1',
   backlog: '--seconds 0 --records 2000 --rounds 1',
-  settlement: '--delay 10 --rounds 1 --concurrency 2',
 };
 
 /** These need Kafka or root, write gigabytes, or take a long time with any arguments. */
