@@ -97,7 +97,7 @@ export class OrdersController {
     return { ...toOperatorOrder(order), details: describeDetails(order), mails, payments, undoneAdmissions };
   }
 
-  /** Idempotent. Neither the refund deadline nor an admission binds an operator. */
+  /** Idempotent. Neither the refund deadline nor an admission at the door binds an operator. */
   @Post('orders/:id/cancellation')
   @HttpCode(200)
   async cancel(@Param('id', { schema: idSchema }) orderId: string): Promise<OperatorOrderDetails> {
@@ -105,7 +105,7 @@ export class OrdersController {
     return this.read(orderId);
   }
 
-  /** Idempotent, because the time names the admission. */
+  /** Idempotent, because the time names the admission at the door. */
   @Post('orders/:id/undone-admissions')
   @HttpCode(200)
   async undoAdmission(
