@@ -103,7 +103,7 @@ export {
   type SaslTransport,
 } from './security/sasl-client.ts';
 export { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, ScramMechanism } from './security/scram.ts';
-export { partitionForGroup } from './group-partition.ts';
+export { javaStringHash, partitionForGroup } from './group-partition.ts';
 export {
   FetchSessionHandler,
   FINAL_FETCH_EPOCH,

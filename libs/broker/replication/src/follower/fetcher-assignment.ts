@@ -1,17 +1,12 @@
+import { javaStringHash } from '@seatlog/kafka-protocol';
+
 /** R1: returns the id of the fetcher that serves a partition, as Kafka does. */
 export function fetcherIdOf(topic: string, partition: number, numReplicaFetchers: number): number {
-  return abs((Math.imul(31, javaHash(topic)) + partition) | 0) % numReplicaFetchers;
+  return abs((Math.imul(31, javaStringHash(topic)) + partition) | 0) % numReplicaFetchers;
 }
 
 export function fetcherName(fetcherId: number, leaderId: number): string {
   return `ReplicaFetcherThread-${fetcherId}-${leaderId}`;
-}
-
-/** Java's `String.hashCode`: over UTF-16 units, in 32 bits. */
-function javaHash(text: string): number {
-  let hash = 0;
-  for (let index = 0; index < text.length; index++) hash = (Math.imul(31, hash) + text.charCodeAt(index)) | 0;
-  return hash;
 }
 
 /** Kafka's `Utils.abs`: returns 0 for the smallest 32-bit integer, which has no positive counterpart. */
