@@ -52,7 +52,7 @@ export function existingPartitions(image: MetadataImage, { name, partitions }: O
  * result does not exist.
  */
 export function topicResponse(
-  { name, partitions }: OffsetCommitRequestTopic,
+  { name, partitions }: { readonly name: string; readonly partitions: readonly { readonly partitionIndex: number }[] },
   response: OffsetCommitTopicResponse | undefined,
 ) {
   const codes = new Map(response?.partitions.map((each) => [each.partitionIndex, each.errorCode]));

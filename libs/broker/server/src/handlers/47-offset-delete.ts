@@ -3,12 +3,12 @@
  * (GROUP_SUBSCRIBED_TO_TOPIC). An unknown partition gets UNKNOWN_TOPIC_OR_PARTITION; a partition without a committed
  * offset is not an error.
  */
-import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
 import type { MetadataImage } from '@seatlog/metadata-quorum';
 import { defineHandler } from '../requests/handler.ts';
+import { topicResponse } from './08-offset-commit.ts';
 
 type OffsetDeleteRequestTopic = RequestOf<typeof apis.offsetDelete>['topics'][number];
-type OffsetDeleteTopicResponse = ResponseInput<typeof apis.offsetDelete>['topics'][number];
 
 export const offsetDelete = defineHandler(apis.offsetDelete, ({ groups, metadata }) => (request, _context, respond) => {
   const topics = request.topics.map((topic) => existingPartitions(metadata.image, topic));
@@ -31,19 +31,5 @@ function existingPartitions(image: MetadataImage, { name, partitions }: OffsetDe
     partitions: partitions
       .map(({ partitionIndex }) => partitionIndex)
       .filter((partitionIndex) => topic?.partitions[partitionIndex] !== undefined),
-  };
-}
-
-function topicResponse(
-  { name, partitions }: OffsetDeleteRequestTopic,
-  response: OffsetDeleteTopicResponse | undefined,
-): OffsetDeleteTopicResponse {
-  const codes = new Map(response?.partitions.map((each) => [each.partitionIndex, each.errorCode]));
-  return {
-    name,
-    partitions: partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      errorCode: codes.get(partitionIndex) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    })),
   };
 }
