@@ -5,18 +5,15 @@
  * takes effect. The state therefore always equals the result of replaying the log.
  */
 import type { CommitTransaction, RequestToken } from './events.ts';
-import type { OffsetAndMetadata, OffsetKey } from './offsets/offset-and-metadata.ts';
+import type { OffsetEntry } from './offsets/committed-offsets.ts';
+import type { OffsetKey } from './offsets/offset-and-metadata.ts';
 import type { CommitOffsetsResponse, DeleteOffsetsResponse } from './responses.ts';
-
-export interface OffsetWrite extends OffsetKey {
-  readonly committed: OffsetAndMetadata;
-}
 
 export type PendingWrite =
   | {
       readonly type: 'offsets';
       readonly groupId: string;
-      readonly offsets: readonly OffsetWrite[];
+      readonly offsets: readonly OffsetEntry[];
       readonly transaction: CommitTransaction | undefined;
       readonly token: RequestToken;
       /** Returns the response with this error code for each partition that was written. */

@@ -8,7 +8,7 @@ import { validateCommitEpoch } from '../consumer-group/member-epochs.ts';
 import type { CommitOffsetsEvent } from '../events.ts';
 import { ClassicGroup } from '../group/classic-group.ts';
 import { extendSession } from '../group/sessions.ts';
-import type { OffsetWrite } from '../pending-writes.ts';
+import type { OffsetEntry } from './committed-offsets.ts';
 import { offsetCommitRecord } from '../records/offset-commit-record.ts';
 import type { CommitOffsetsResponse } from '../responses.ts';
 import type { Group, GroupMetadataManager } from '../group-metadata-manager.ts';
@@ -70,7 +70,7 @@ function extendMemberSession(step: StepContext, group: ClassicGroup, memberId: s
   if (member !== undefined) extendSession(step, group, member);
 }
 
-function offsetsToWrite(step: StepContext, event: CommitOffsetsEvent): OffsetWrite[] {
+function offsetsToWrite(step: StepContext, event: CommitOffsetsEvent): OffsetEntry[] {
   const expireTimestamp =
     event.retentionTimeMs === DEFAULT_RETENTION_TIME ? null : step.wallClockMs + event.retentionTimeMs;
   return event.topics.flatMap((topic) =>
@@ -93,7 +93,7 @@ function writeOffsets(
   step: StepContext,
   state: GroupMetadataManager,
   event: CommitOffsetsEvent,
-  offsets: readonly OffsetWrite[],
+  offsets: readonly OffsetEntry[],
   responseFor: (errorCode: number) => CommitOffsetsResponse,
 ): void {
   const { groupId, token, transaction } = event;
