@@ -2,7 +2,9 @@
 import {
   bareValue,
   formatAddress,
+  type Bounds,
   InputError,
+  invalidValue,
   parseAddresses,
   parseBaseUrl,
   parseBoolean,
@@ -11,15 +13,9 @@ import {
   parseInteger,
   parseList,
   parseUrl,
-  quoted,
   trimSpaces,
 } from '@seatlog/runtime';
 import { z } from 'zod';
-
-interface Bounds {
-  readonly min?: number;
-  readonly max?: number;
-}
 
 /** Node.js runs a timer with a longer delay after 1 ms. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -42,26 +38,22 @@ function parsed<Value>(parse: (text: string) => Value) {
   });
 }
 
-function invalid(text: string, problem: string, hint: string): InputError {
-  return new InputError('INVALID_VALUE', `${quoted(text)} ${problem}`, hint);
-}
-
 function parseMilliseconds(text: string, bounds: Bounds): number {
   const ms = parseDuration(text, { unit: 'ms', min: 1, ...bounds });
   if (Number.isInteger(ms)) return ms;
-  throw invalid(text, 'is not a whole number of milliseconds', 'add a unit, as in 1.5s');
+  throw invalidValue(text, 'is not a whole number of milliseconds', 'add a unit, as in 1.5s');
 }
 
 function parseHost(text: string): string {
   const host = bareValue(text).replace(/^\[(.*)\]$/, '$1');
   if (!/[\s/[]|^[^:]*:[^:]*$/.test(host)) return host;
-  throw invalid(text, 'is not a host name or IP address', 'omit the scheme and the port');
+  throw invalidValue(text, 'is not a host name or IP address', 'omit the scheme and the port');
 }
 
 function parseHeaderName(text: string): string {
   const name = bareValue(text).replace(/:$/, '').toLowerCase();
   if (/^[\w.-]+$/.test(name)) return name;
-  throw invalid(text, 'is not the name of one HTTP header', 'write it like x-forwarded-for');
+  throw invalidValue(text, 'is not the name of one HTTP header', 'write it like x-forwarded-for');
 }
 
 function parseHttpUrls(text: string): string[] {
