@@ -4,7 +4,7 @@ import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import { acceptOpposites, integer, latency, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
-import { harmNames } from '../recovery/harm-names.ts';
+import { harmNames } from '../recovery/backup-commands.ts';
 
 const NOTES = `
 If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in

@@ -1,8 +1,8 @@
-import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, InvalidArgumentError } from '@commander-js/extra-typings';
 import { HARMS } from '@seatlog/recovery/harms';
 import { abortable } from '@seatlog/runtime';
+import { commaSeparated } from '../arguments.ts';
 import type { Context } from '../context.ts';
-import { harmNames } from './harm-names.ts';
 
 const DATABASE = `Without --data, it uses the database in DATABASE_URL, else the running demo.`;
 
@@ -22,6 +22,13 @@ ${Object.entries(HARMS)
   .join('\n')}
 
 Exit code: 0 restored, or the check has passed; 1 restored, but orders are lost or the audit found violations; 2 refused, or it could not run.`;
+
+/** Parses the value of `--accept`. */
+export function harmNames(text: string, previous: readonly string[] = []): readonly string[] {
+  const names = commaSeparated(text, previous);
+  if (names.every((name) => Object.hasOwn(HARMS, name))) return names;
+  throw new InvalidArgumentError(`Use ${Object.keys(HARMS).join(', ')}.`);
+}
 
 export function addBackupCommands(program: CommandUnknownOpts, context: Context): void {
   program
