@@ -25,10 +25,17 @@ const projects: readonly PlantedProject[] = [
     group: 'ticketing',
     dependencies: ['kafka-client', 'commit-log'],
   },
+  {
+    folder: 'libs/ticketing/booking-database',
+    name: 'booking-database',
+    group: 'ticketing',
+    dependencies: ['kafka-client'],
+  },
+  { folder: 'libs/ticketing/provisioning', name: 'provisioning', group: 'ticketing' },
   { folder: 'libs/broker/server', name: 'broker-server', group: 'broker' },
   { folder: 'apps/broker', name: 'broker', group: 'broker' },
   { folder: 'apps/web', name: 'web', group: 'ticketing', dependencies: ['runtime'] },
-  { folder: 'apps/booking-api', name: 'booking-api', group: 'ticketing', dependencies: ['broker'] },
+  { folder: 'apps/booking-api', name: 'booking-api', group: 'ticketing', dependencies: ['broker', 'provisioning'] },
 ];
 
 const importOf = (specifier: string): string =>
@@ -66,6 +73,13 @@ describe('module boundaries', () => {
       ],
       ['an app in the test kit', 'libs/kafka/testkit', '@seatlog/booking-api', 'no-imports-of-apps'],
       ['the client in a booking rule', 'libs/ticketing/booking', '@seatlog/kafka-client', 'booking-uses-topics-only'],
+      [
+        'the client in a statement',
+        'libs/ticketing/booking-database',
+        '@seatlog/kafka-client',
+        'database-without-kafka',
+      ],
+      ["provisioning on an order's path", 'apps/booking-api', '@seatlog/provisioning', 'orders-need-no-provisioning'],
       ['a value of a library in a web page', 'apps/web', '@seatlog/runtime', 'pages-import-types'],
       ['an adapter in a pure core', 'libs/broker/replication', '@seatlog/runtime', 'ports-are-types-in-pure-cores'],
       [
@@ -90,6 +104,8 @@ describe('module boundaries', () => {
         'libs/broker/server/src/transactions/markers.ts': importOf('../handlers/fetch.ts'),
         'libs/ticketing/recovery/src/backup/dump.ts': 'export const value = 1;\n',
         'libs/ticketing/recovery/src/replay.ts': importOf('./backup/dump.ts'),
+        'libs/ticketing/booking-database/src/orders/read.ts': 'export const value = 1;\n',
+        'libs/ticketing/booking-database/src/connection/pool.ts': importOf('../orders/read.ts'),
         'libs/kafka/protocol/src/inner.ts': 'export const value = 1;\n',
         'libs/platform/runtime/src/one.ts': "import { two } from './two.ts';\nexport const one = () => two;\n",
         'libs/platform/runtime/src/two.ts': "import { one } from './one.ts';\nexport const two = () => one;\n",
@@ -108,6 +124,10 @@ describe('module boundaries', () => {
 
     it('the code of a backup in what the services load', () => {
       expect(output).toContain('operations-are-for-the-command-line: libs/ticketing/recovery/src/replay.ts');
+    });
+
+    it("a statement in the code of the database's connections", () => {
+      expect(output).toContain('connection-knows-no-subject: libs/ticketing/booking-database/src/connection/pool.ts');
     });
 
     it('circular imports', () => {
