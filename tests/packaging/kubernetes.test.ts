@@ -168,15 +168,15 @@ it.each(['alerts.yaml', 'dashboards/ticketing.json', 'dashboards/kafka.json'])(
 );
 
 it.for(deployments.slice(1))('T35: a new %s waits for a missing migration, beside the old one', async (service) => {
-  const rename = (name: string) =>
-    query(secrets.get('ticketing/DATABASE_URL')!, `UPDATE schema_migrations SET name = ${name} WHERE version = 27`);
+  const change = (columns: string) =>
+    query(secrets.get('ticketing/DATABASE_URL')!, `UPDATE schema_migrations SET ${columns} WHERE version = 27`);
   const groups = (shopServices.find(({ name }) => name === service)?.reads ?? []).flatMap(({ group }) => group ?? []);
   const countMembers = async () =>
     groups.length === 0 ? [] : (await admin.describeGroups(groups)).map(({ members }) => members.length);
   const readiness = async (url: string) => (await fetch(`${url}/health/ready`)).json();
   const [membersBefore, port] = [await countMembers(), await freePort()];
 
-  await rename("'other-' || name");
+  await change("name = 'other-' || name, checksum = 'other-' || checksum");
   const environment = environmentOf(service);
   const starting = startApp({ app: appOf(service), name: `${service}-2`, dataDirectory, environment, port });
   try {
@@ -186,7 +186,7 @@ it.for(deployments.slice(1))('T35: a new %s waits for a missing migration, besid
     await expect.poll(() => readiness(apps.get(service)!.url)).toMatchObject({ status: 'ok' });
     expect(await countMembers()).toEqual(membersBefore);
   } finally {
-    await rename('substr(name, 7)');
+    await change('name = substr(name, 7), checksum = substr(checksum, 7)');
     await (await starting).stop();
   }
 });

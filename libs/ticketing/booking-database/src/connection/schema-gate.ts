@@ -59,19 +59,25 @@ export function openGatedDatabase(options: DatabaseOptions, { health, logger, st
   return { database, checked };
 }
 
-/** Further migrations do no harm, because each release must be able to run beside the next one. */
+/**
+ * A migration is also recognised by its text, as in provisioning, because a fork may rename or renumber its files. Further
+ * migrations do no harm, because each release must be able to run beside the next one.
+ */
 async function requireMigrations(client: pg.Client): Promise<void> {
-  const applied = await client
-    .query<Pick<Migration, 'version' | 'name'>>('SELECT version, name FROM schema_migrations')
-    .then(({ rows }) => rows.map(fileOf))
-    .catch((error: unknown): string[] => {
+  const rows = await client.query<Omit<Migration, 'sql'>>('SELECT version, name, checksum FROM schema_migrations').then(
+    (result) => result.rows,
+    (error: unknown) => {
       if ((error as { code?: unknown }).code === UNDEFINED_TABLE) return [];
       throw error;
-    });
-  const missing = readMigrations()
-    .map(fileOf)
-    .find((file) => !applied.includes(file));
-  if (missing !== undefined) {
-    throw new SchemaBehindError(`the database lacks the migration ${missing}; run the provisioning of this release`);
+    },
+  );
+  for (const migration of readMigrations()) {
+    const file = fileOf(migration);
+    const index = rows.findIndex((row) => row.checksum === migration.checksum || fileOf(row) === file);
+    if (index === -1) {
+      throw new SchemaBehindError(`the database lacks the migration ${file}; run the provisioning of this release`);
+    }
+    // Two files with the same text need two rows.
+    rows.splice(index, 1);
   }
 }

@@ -1,0 +1,27 @@
+import { createLogger, HealthRegistry } from '@seatlog/service';
+import { sql } from 'kysely';
+import { expect, it } from 'vitest';
+import { databaseFixture } from '../testing/database-fixture.ts';
+import { openGatedDatabase } from './schema-gate.ts';
+
+const logger = createLogger({ service: 'test', level: 'silent' });
+
+async function statusAtStart(url: string): Promise<string> {
+  const [health, stopping] = [new HealthRegistry(), new AbortController()];
+  const service = { health, logger, stopping: stopping.signal };
+  const { database, checked } = openGatedDatabase({ url, applicationName: 'test' }, service);
+  await checked;
+  stopping.abort();
+  await database.destroy();
+  return (await health.ready()).status;
+}
+
+it.each([
+  ['has another name', "name = 'other'", 'ok'],
+  ['has another number', 'version = 10002', 'ok'],
+  ['is missing', "name = 'other', checksum = 'other'", 'unavailable'],
+])('T35: if a migration %s in the database (%s), a service is %s', async (_, change, status) => {
+  await using stored = await databaseFixture();
+  await sql.raw(`UPDATE schema_migrations SET ${change} WHERE version = 27`).execute(stored.database);
+  expect(await statusAtStart(stored.url)).toBe(status);
+});
