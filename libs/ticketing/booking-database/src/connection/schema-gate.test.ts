@@ -1,6 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import { createLogger, HealthRegistry } from '@seatlog/service';
 import { sql } from 'kysely';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { databaseFixture } from '../testing/database-fixture.ts';
 import { openGatedDatabase } from './schema-gate.ts';
 
@@ -24,4 +25,16 @@ it.each([
   await using stored = await databaseFixture();
   await sql.raw(`UPDATE schema_migrations SET ${change} WHERE version = 27`).execute(stored.database);
   expect(await statusAtStart(stored.url)).toBe(status);
+});
+
+it('warns, and lets a service start, if its role may not read the migrations', async () => {
+  await using stored = await databaseFixture();
+  const url = new URL(stored.url);
+  url.username = `role_${randomUUID().slice(0, 8)}`;
+  url.password = 'secret';
+  await sql.raw(`CREATE ROLE ${url.username} LOGIN PASSWORD 'secret'`).execute(stored.database);
+  const warn = vi.spyOn(logger, 'warn');
+  onTestFinished(() => warn.mockRestore());
+  expect(await statusAtStart(url.href)).toBe('ok');
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('SELECT on schema_migrations'));
 });

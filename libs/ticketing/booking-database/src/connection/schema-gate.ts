@@ -12,6 +12,7 @@ import { type BookingDatabase, type DatabaseOptions, openDatabase } from './data
 
 const RETRY_MS = 1000;
 const UNDEFINED_TABLE = '42P01';
+const NO_PRIVILEGE = '42501';
 
 class SchemaBehindError extends Error {
   override readonly name = 'SchemaBehindError';
@@ -33,10 +34,15 @@ export interface GatedDatabase {
 export function openGatedDatabase(options: DatabaseOptions, { health, logger, stopping }: Service): GatedDatabase {
   let problem: string | null = 'the schema has not been read yet';
   health.registerPrecondition('schema', () => problem);
+  // A role with few rights may have all that its service needs, and waiting would not give it this one.
+  const allowUnreadable = (error: unknown): void => {
+    if ((error as { code?: unknown }).code !== NO_PRIVILEGE) throw error;
+    logger.warn('cannot wait for migrations; grant the role of this service SELECT on schema_migrations');
+  };
   const database = openDatabase({
     ...options,
     checkConnection: async (client) => {
-      if (problem !== null) await requireMigrations(client);
+      if (problem !== null) await requireMigrations(client).catch(allowUnreadable);
       problem = null;
     },
   });
