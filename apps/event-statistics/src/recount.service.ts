@@ -47,7 +47,12 @@ export class RecountService implements OnModuleInit, OnApplicationBootstrap, OnM
   async onModuleInit(): Promise<void> {
     const { DATABASE_URL: url } = this.configuration;
     if (url === undefined) return;
-    const service = { health: this.health, logger: this.logger, stopping: this.#loop.signal };
+    const service = {
+      health: this.health,
+      logger: this.logger,
+      stopping: this.#loop.signal,
+      worksWithoutDatabase: true,
+    };
     const { database, checked } = openGatedDatabase({ url, applicationName: 'event-statistics', poolSize: 2 }, service);
     this.#database = database;
     await checked;

@@ -7,9 +7,9 @@ import { openGatedDatabase } from './schema-gate.ts';
 
 const logger = createLogger({ service: 'test', level: 'silent' });
 
-async function statusAtStart(url: string): Promise<string> {
+async function statusAtStart(url: string, worksWithoutDatabase = false): Promise<string> {
   const [health, stopping] = [new HealthRegistry(), new AbortController()];
-  const service = { health, logger, stopping: stopping.signal };
+  const service = { health, logger, stopping: stopping.signal, worksWithoutDatabase };
   const { database, checked } = openGatedDatabase({ url, applicationName: 'test' }, service);
   await checked;
   stopping.abort();
@@ -25,6 +25,7 @@ it.each([
   await using stored = await databaseFixture();
   await sql.raw(`UPDATE schema_migrations SET ${change} WHERE version = 27`).execute(stored.database);
   expect(await statusAtStart(stored.url)).toBe(status);
+  expect(await statusAtStart(stored.url, true)).toBe(status);
 });
 
 it('warns, and lets a service start, if its role may not read the migrations', async () => {
@@ -37,4 +38,11 @@ it('warns, and lets a service start, if its role may not read the migrations', a
   onTestFinished(() => warn.mockRestore());
   expect(await statusAtStart(url.href)).toBe('ok');
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('SELECT on schema_migrations'));
+});
+
+it('lets only a service that works without the database start while that is unavailable', async () => {
+  await using stored = await databaseFixture();
+  const url = `${stored.url}_missing`;
+  expect(await statusAtStart(url)).toBe('unavailable');
+  expect(await statusAtStart(url, true)).toBe('ok');
 });

@@ -23,6 +23,8 @@ interface Service {
   readonly health: HealthRegistry;
   readonly logger: Logger;
   readonly stopping: AbortSignal;
+  /** Such a service waits only for a schema that it has found to be old, and not for a database that is down. */
+  readonly worksWithoutDatabase?: boolean;
 }
 
 export interface GatedDatabase {
@@ -31,9 +33,11 @@ export interface GatedDatabase {
   readonly checked: Promise<void>;
 }
 
-export function openGatedDatabase(options: DatabaseOptions, { health, logger, stopping }: Service): GatedDatabase {
+export function openGatedDatabase(options: DatabaseOptions, service: Service): GatedDatabase {
+  const { health, logger, stopping, worksWithoutDatabase = false } = service;
   let problem: string | null = 'the schema has not been read yet';
-  health.registerPrecondition('schema', () => problem);
+  let mustWait = !worksWithoutDatabase;
+  health.registerPrecondition('schema', () => (mustWait ? problem : null));
   // A role with few rights may have all that its service needs, and waiting would not give it this one.
   const allowUnreadable = (error: unknown): void => {
     if ((error as { code?: unknown }).code !== NO_PRIVILEGE) throw error;
@@ -51,6 +55,7 @@ export function openGatedDatabase(options: DatabaseOptions, { health, logger, st
       .connection()
       .execute(async () => {})
       .catch((error: unknown) => {
+        if (error instanceof SchemaBehindError) mustWait = true;
         const reason = errorMessage(error);
         if (problem === null || problem === reason) return;
         problem = reason;
