@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { join, relative } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { readCompose, repository } from './compose-file.ts';
+import { readCompose, readText, repository } from './compose-file.ts';
 
 const SERVICES = 'libs/ticketing/contracts/src/services.ts';
 const MANIFESTS = ['infra/kubernetes/ticketing/deployments.yaml', 'infra/kafka/strimzi/users.yaml'];
@@ -75,6 +75,14 @@ it('adds the service to the table, to Compose, to Prometheus and to Kubernetes',
     const last = parseAllDocuments(readFileSync(join(copy, file), 'utf8')).at(-1);
     expect(last?.toJS().metadata.name).toBe('generated-service');
   }
+});
+
+// A fork has its service behind these lines, so a change of them would be a conflict in its next merge.
+it('keeps the last line of each file that it appends to', () => {
+  expect(MANIFESTS.map((file) => readText(file).trimEnd().split('\n').at(-1)?.trim())).toEqual([
+    "- { name: MAP_URL, value: 'http://seat-projector' }",
+    '- { resource: { type: cluster }, operations: [Describe] }',
+  ]);
 });
 
 it('refuses a name that is invalid or in use', async () => {

@@ -138,4 +138,5 @@ spec:
     acls:
       - { resource: { type: topic, name: '*' }, operations: [Read, DescribeConfigs] }
       - { resource: { type: group, name: '*' }, operations: [Describe] }
-      - { resource: { type: cluster }, operations: [Describe, DescribeConfigs] }
+      - { resource: { type: cluster }, operations: [DescribeConfigs] }
+      - { resource: { type: cluster }, operations: [Describe] }

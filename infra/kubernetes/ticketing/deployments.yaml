@@ -181,6 +181,6 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
             - { name: BOOKING_API_URL, value: 'http://booking-api' }
             - { name: CONSOLE_URL, value: 'http://localhost:8081' }
-            - { name: MAP_URL, value: 'http://seat-projector' }
             - name: PUBLIC_MAP_URL
               valueFrom: { configMapKeyRef: { name: ticketing, key: MAP_URL } }
+            - { name: MAP_URL, value: 'http://seat-projector' }
