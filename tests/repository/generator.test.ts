@@ -85,6 +85,16 @@ it('keeps the last line of each file that it appends to', () => {
   ]);
 });
 
+it.for(['generated-service', 'released-service'])('%s accepts the locked packages, and later ones', (app) => {
+  const { overrides } = JSON.parse(readText('package.json'));
+  const { packages } = JSON.parse(readText('package-lock.json'));
+  const { dependencies } = JSON.parse(readFileSync(join(copy, 'apps', app, 'package.json'), 'utf8'));
+  for (const [name, range] of Object.entries<string>(dependencies).filter(([, each]) => each !== '*')) {
+    const [major] = packages[`node_modules/${name}`].version.split('.');
+    expect(overrides[`${name}@${range}`] ?? range, name).toMatch(`^${major}.`);
+  }
+});
+
 it('refuses a name that is invalid or in use', async () => {
   expect(await generate('Loyalty Points')).toContain('is not a valid name');
   expect(await generate('mail')).toContain('already called "mail"');
