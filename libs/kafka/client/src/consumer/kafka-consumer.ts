@@ -506,7 +506,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
   }
 
   #startingPoint(offset: number | 'earliest' | 'latest' | undefined): StartPosition {
-    if (offset === 'earliest' || offset === 'latest') return { type: 'reset', to: offset };
+    if (offset === 'earliest' || offset === 'latest') return { type: 'reset', to: offset, isRequested: true };
     if (offset !== undefined) return offsetPosition(offset);
     return this.#committer === null ? { type: 'reset', to: this.#settings.autoOffsetReset } : { type: 'committed' };
   }

@@ -21,7 +21,7 @@ const ATTEMPT_TIMEOUT_MS = 30_000;
 
 export interface PositionListener {
   onPositioned(): void;
-  /** The reader begins at `offset`, which is the present end of its log. */
+  /** `autoOffsetReset` lets the reader begin at `offset`, which is the present end of its log. */
   onResetToEnd(reader: PartitionReader, offset: number): void;
   onError(error: KafkaClientError): void;
 }
@@ -143,8 +143,11 @@ export class OffsetFetcher {
     results.forEach(({ offset }, index) => {
       const reader = readers[index] as PartitionReader;
       if (reader.seekCount !== seekCount[index]) return;
+      const { start } = reader;
       reader.seek({ type: 'offset', offset, leaderEpoch: -1 });
-      if (queries[index]?.timestamp === LATEST_TIMESTAMP) this.#listener.onResetToEnd(reader, offset);
+      // Before a requested end, the group may have records that nobody has processed (K21).
+      if (start?.type === 'reset' && start.to === 'latest' && !start.isRequested)
+        this.#listener.onResetToEnd(reader, offset);
     });
   }
 

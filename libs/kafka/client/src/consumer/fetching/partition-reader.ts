@@ -13,7 +13,8 @@ import type { OffsetReset } from '../types.ts';
 export type StartPosition =
   | { readonly type: 'offset'; readonly offset: number; readonly leaderEpoch: number }
   | { readonly type: 'committed' }
-  | { readonly type: 'reset'; readonly to: OffsetReset };
+  /** `isRequested` if the application has named that end, and not `autoOffsetReset`. */
+  | { readonly type: 'reset'; readonly to: OffsetReset; readonly isRequested?: true };
 
 export interface FetchedPartition {
   readonly records: Uint8Array | null;

@@ -52,6 +52,29 @@ describe('consumer in a group', () => {
     expect(cluster.group.offsets.get('t-0')).toBe(committed);
   });
 
+  it.each([
+    ['from the start', 'latest'],
+    ['by a handler that then fails', undefined],
+  ] as const)("K21: keeps the group's offset if it is assigned the end of the log %s", async (_name, offset) => {
+    const { mockTime, cluster, client, write } = createHarness();
+    await write(numbered(0, 10));
+    cluster.group.offsets.set('t-0', 2);
+    const consumer = client.consumer({ groupId: MEMBER.groupId });
+    const partition = { topic: 't', partition: 0 };
+    consumer.assign([{ ...partition, ...(offset && { offset }) }]);
+    const handler = async () => {
+      consumer.assign([{ ...partition, offset: 'latest' }]);
+      await new Promise<void>((resolve) => void mockTime.schedule(3000, resolve));
+      throw new Error('the store is unreachable');
+    };
+    void consumer.run({ handler }).catch(String);
+    await mockTime.advance(2000);
+    expect(consumer.lag()).toMatchObject([{ position: 10 }]);
+    await mockTime.advance(3000);
+    await mockTime.until(consumer.close());
+    expect(cluster.group.offsets.get('t-0')).toBe(2);
+  });
+
   /** The group has committed offset 5, which it has read from a leader that this consumer's broker does not know yet. */
   function behindNewerLeader(autoOffsetReset: 'earliest' | 'latest' | 'none') {
     const harness = createHarness({ brokerCount: 3 });
