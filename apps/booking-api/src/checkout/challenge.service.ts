@@ -27,6 +27,7 @@ const MAX_CHECKS_PER_SWEEP = 100;
 /** Sweeps overlap, because a check can wait for a slow provider. */
 const MAX_SWEEPS = 10;
 const STOP_TIMEOUT_MS = 500;
+const UNKNOWN_OUTCOME = { code: 'NOT_FOUND', members: { reason: 'outcome_unknown' } } as const;
 
 /**
  * Completes orders after a slow bank (P17) or 3-D Secure (P7). The provider's late decision, its webhook, the returning
@@ -85,7 +86,10 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
     }
     const outcome = 'outcome' in challenge ? challenge.outcome : await this.#placeAgain(challenge, resumption);
     if ('body' in outcome) return outcome.body;
-    throw new BookingProblem(outcome.code, undefined, { members: { ...outcome.members, orderId } });
+    // Releases up to 0.11.0 store an unknown outcome without its reason.
+    const isUnknown = outcome.code === 'NOT_FOUND' && Object.keys(outcome.members).length === 0;
+    const { code, members } = isUnknown ? UNKNOWN_OUTCOME : outcome;
+    throw new BookingProblem(code, undefined, { members: { ...members, orderId } });
   }
 
   /** Checks the challenges that are due. The interval doubles, because each check counts against the provider's limit. */
@@ -137,7 +141,7 @@ function toFinalOutcome(error: unknown, { isUnpublished }: OpenChallenge): Chall
   if (error.code === 'PAYMENT_ACTION_REQUIRED' || error.code === 'IDEMPOTENCY_IN_FLIGHT') throw error;
   // The order may be in the log. Only the provider and the queue can prove that it has bought nothing.
   if (isUnpublished === false && error.code !== 'PAYMENT_DECLINED' && error.code !== 'PLACE_REQUIRED') {
-    return { code: 'NOT_FOUND', members: { reason: 'outcome_unknown' } };
+    return UNKNOWN_OUTCOME;
   }
   // The attempt no longer exists, because another request has ended it or Redis has lost it.
   const isGone = error.code === 'BASKET_GONE' || error.code === 'IDEMPOTENCY_MISMATCH' || error.code === 'VALIDATION';
