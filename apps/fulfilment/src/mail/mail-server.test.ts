@@ -1,7 +1,9 @@
+import dns from 'node:dns';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createConnection } from 'node:net';
+import { Worker } from 'node:worker_threads';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { delayAfter, isFinal, MailServer } from './mail-server.ts';
 
 async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000, minSetupSilenceMs = 600_000) {
@@ -72,6 +74,39 @@ it.each([
   [refusal('RCPT TO', '550 no sender.a@a.auth.example'), 1, true],
 ])('E10: gives up a postponed mail after a day, and none in an outage: %j, attempt %i', (error, attempts, expected) => {
   expect(isFinal(error, attempts)).toBe(expected);
+});
+
+// Only Linux has a second loopback address.
+it.runIf(process.platform === 'linux')('E10: tries the next address of a host if one does not respond', async () => {
+  const { smtp } = await connect({ onData: (stream, _session, done) => void stream.resume().on('end', done) });
+  const { port } = smtp.server.address() as AddressInfo;
+  // A listener that accepts nothing drops further connections when its queue is full.
+  const listener = new Worker(
+    `require('node:net').createServer().listen({ host: '127.0.0.2', port: ${port}, backlog: 1 }, () => {
+      require('node:worker_threads').parentPort.postMessage('listening');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    })`,
+    { eval: true },
+  );
+  await once(listener, 'message');
+  const queued = [1, 2].map(() => createConnection(port, '127.0.0.2'));
+  await Promise.all(queued.map((socket) => once(socket, 'connect')));
+  const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
+  const resolve = (_name: string, _options: object, done: (error: null, all: object[]) => void) =>
+    done(null, addresses);
+  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as never);
+  // Several, because Nodemailer would shuffle the addresses.
+  const servers = Array.from({ length: 16 }, () => new MailServer(`smtp://localhost:${port}`, 'shop@example.org'));
+  onTestFinished(async () => {
+    for (const server of servers) server.close(0);
+    lookup.mockRestore();
+    for (const socket of queued) socket.destroy();
+    await listener.terminate();
+  });
+  const message = { to: 'anna@example.org', text: 'Tickets', attachments: [] };
+  const outcomes = servers.map((server) => server.send(message as never, { messageId: 'anna', attempts: 1 } as never));
+  expect(await Promise.all(outcomes)).toEqual(servers.map(() => ({ status: 'SENT' })));
+  expect(lookup).toHaveBeenCalled();
 });
 
 it('E10: doubles the delay up to 15 minutes', () => {

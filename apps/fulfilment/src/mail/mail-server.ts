@@ -1,3 +1,4 @@
+import { connect, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
@@ -11,6 +12,8 @@ export const CONNECTIONS = 5;
  * greeting against `connectionTimeout` too.
  */
 const TIMEOUTS = { connectionTimeout: 5 * 60_000, greetingTimeout: 5 * 60_000, socketTimeout: 10 * 60_000 };
+/** The time to reach the host, and that after which its next address is tried. */
+const CONNECT_TIMEOUTS = { timeout: 20_000, autoSelectFamilyAttemptTimeout: 2000 };
 /**
  * A connection counts as silent if the server has not asked for the text of a mail within this time, or within twice the
  * time that it took for the last one. The server has nothing of the mail then, so it can go over a new connection.
@@ -38,6 +41,14 @@ const ABOUT_THE_SHOP = [
   /\bauth(?:enticat\w+)?\b|\bclient host\b|\bhelo\b/i,
   /\brelay(?:ing)? (?:access |is )?(?:denied|not )|\bto relay\b/i,
 ];
+
+/** What Nodemailer has read from the URL. */
+interface Endpoint {
+  readonly host?: string | undefined;
+  readonly port?: number | string | undefined;
+  readonly secure?: boolean | undefined;
+  readonly localAddress?: string | undefined;
+}
 
 interface SmtpError {
   readonly code?: string;
@@ -117,7 +128,8 @@ export class MailServer {
     // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
     // refuses. A `name` in the URL takes precedence.
     const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(this.#from)?.[1] ?? '');
-    const pool = createTransport({ url: this.#url, name, pool: true, maxConnections: CONNECTIONS, ...TIMEOUTS });
+    const options = { url: this.#url, name, getSocket, maxConnections: CONNECTIONS, ...TIMEOUTS };
+    const pool = createTransport({ ...options, pool: true });
     pool.use('stream', ({ message }, done) => {
       // The pool calls this function when the mail has a connection, before it sends the envelope.
       message.processFunc((text) => {
@@ -168,6 +180,22 @@ export class MailServer {
       await this.#transmit(message, messageId, transfer);
     }
   }
+}
+
+/** Nodemailer would divide `connectionTimeout` among the addresses of the host, and wait minutes for one that is down. */
+function getSocket(
+  { host, secure, port, localAddress }: Endpoint,
+  done: (error: Error | null, socket?: { connection: Socket }) => void,
+): void {
+  const socket = connect({ host, port: Number(port) || (secure ? 465 : 587), localAddress, ...CONNECT_TIMEOUTS });
+  const giveUp = (): void => void socket.destroy(new Error('Connection timeout'));
+  // The error for several addresses has no message of its own.
+  const fail = (error: Error): void => done(error instanceof AggregateError ? (error.errors[0] as Error) : error);
+  socket.once('timeout', giveUp).once('error', fail);
+  socket.once('connect', () => {
+    socket.setTimeout(0).off('timeout', giveUp).off('error', fail);
+    done(null, { connection: socket });
+  });
 }
 
 function outcomeOfFailure(cause: unknown, attempts: number): MailOutcome {
