@@ -190,3 +190,10 @@ it.for(deployments.slice(1))('T35: a new %s waits for a missing migration, besid
     await (await starting).stop();
   }
 });
+
+it('the statistics start while the database is down', async () => {
+  const app = 'event-statistics';
+  const environment = { ...environmentOf(app), DATABASE_URL: `postgres://shop@127.0.0.1:${await freePort()}/shop` };
+  await using started = await startApp({ app, name: `${app}-3`, dataDirectory, environment });
+  expect(await (await fetch(`${started.url}/health/ready`)).json()).toMatchObject({ status: 'ok' });
+});
