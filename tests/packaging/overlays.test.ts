@@ -2,13 +2,13 @@
 import { appOf, shopServices } from '@seatlog/contracts';
 import { describe, expect, it } from 'vitest';
 import { controllerRoutes, shopRoutes } from '../compatibility/surface/routes.ts';
-import { Overlay } from './manifests.ts';
+import { type Manifest, Overlay } from './manifests.ts';
 
 const NOT_SERVICES = ['gateway', 'provision', 'seatlog'];
 const rendered = new Map();
-const render = (folder): Promise<Overlay> =>
+const render = (folder: string): Promise<Overlay> =>
   rendered.get(folder) ?? rendered.set(folder, Overlay.render(folder)).get(folder);
-const namesOf = (objects) => objects.map(({ metadata }) => metadata.name);
+const namesOf = (objects: readonly Manifest[]) => objects.map(({ metadata }) => metadata.name);
 
 describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) => {
   it('runs the services of the table, and leaves their number of pods to the operator', async () => {
@@ -27,6 +27,13 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
     expect(overlay.all('Job', 'Secret')).toEqual([]);
     const images = JSON.stringify(overlay.objects).match(/(?<="image":")[^"]+/g);
     expect(images?.filter((image) => !/:\d/.test(image))).toEqual([]);
+  });
+
+  it('protects the console, whatever the config map says', async () => {
+    expect((await render(folder)).containerOf('console').env).toContainEqual({
+      name: 'PROTECT_CONSOLE',
+      value: 'true',
+    });
   });
 
   it('keeps the Pod Security level `restricted`', async () => {
@@ -61,8 +68,9 @@ it('a trial needs only the secret that it generates, and leaves one of two cores
 it('a public shop publishes the routes of buyers under one name, and none that the Caddyfile hides', async () => {
   const overlay = await render('public');
   const [{ host, http }] = overlay.all<any>('Ingress')[0]!.spec.rules;
-  const serviceOf = (url) =>
-    http.paths
+  const paths: any[] = http.paths;
+  const serviceOf = (url: string) =>
+    paths
       .filter(({ path, pathType }) => url === path || (pathType === 'Prefix' && url.startsWith(`${path}/`)))
       .toSorted((one, other) => other.path.length - one.path.length)[0]?.backend.service.name;
   const routes = [...shopRoutes(), ...controllerRoutes('booking-api')].map(([route]) => /\/[^`]*/.exec(route!)![0]);

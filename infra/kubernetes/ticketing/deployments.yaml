@@ -6,7 +6,6 @@ metadata:
   name: booking-api
   labels: { app.kubernetes.io/name: booking-api }
 spec:
-  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: booking-api }
   template:
@@ -45,7 +44,6 @@ metadata:
   name: reservation-worker
   labels: { app.kubernetes.io/name: reservation-worker }
 spec:
-  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: reservation-worker }
   template:
@@ -118,7 +116,6 @@ metadata:
   name: seat-projector
   labels: { app.kubernetes.io/name: seat-projector }
 spec:
-  strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: { app.kubernetes.io/name: seat-projector }
   template:
@@ -179,6 +176,8 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: OPERATOR_SECRET, optional: true } }
             - name: DOOR_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: DOOR_SECRET, optional: true } }
+            # Repeated here, so that an overlay that replaces the config map does not open the console.
+            - { name: PROTECT_CONSOLE, value: 'true' }
             - { name: BOOKING_API_URL, value: 'http://booking-api' }
             - { name: CONSOLE_URL, value: 'http://localhost:8081' }
             - name: PUBLIC_MAP_URL

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { setFirstReplicas } from './first-replicas.ts';
 import { ensureLogin, ensureTrialSecret } from './secrets.ts';
 
-function cluster(objects) {
-  const api = async (method, path, body) => {
+function cluster(objects: Record<string, any>) {
+  const api = async (method: string, path: string, body?: any) => {
     if (method === 'GET') return objects[path] ?? null;
     if (path.endsWith('/scale')) return Object.assign(objects[path.replace('/scale', '')].spec, body.spec);
-    const data = Object.entries(body.stringData).map(([key, value]) => [key, btoa(value)]);
+    const data = Object.entries<string>(body.stringData).map(([key, value]) => [key, btoa(value)]);
     const name = method === 'POST' ? `secrets/${body.metadata.name}` : path;
     objects[name] = { data: { ...objects[name]?.data, ...Object.fromEntries(data) } };
     return objects[name];
