@@ -78,3 +78,4 @@ export { AcksHistory, setSwitches } from './levels/sale/shop/api-switches.ts';
 export { placeOpeningOrder } from './levels/sale/shop/opening-order.ts';
 export { addLatencies } from './levels/sale/trials/add-loads.ts';
 export { createVenue } from './levels/sale/venue.ts';
+export { FAN_STEPS } from './engine/run-folder/rehearsal.ts';

@@ -1,7 +1,7 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describeMachine, fingerprint, medianAndRange } from '@seatlog/load-tests';
+import { describeMachine, FAN_STEPS, fingerprint, medianAndRange } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
 import { median, percent, thousands } from '../runner/report.ts';
@@ -65,7 +65,9 @@ function textsOf(blocks: Blocks, results: Results): (readonly [name: string, tex
 
 function saleSentences(sale: Result): string {
   return `**A whole sale.** ${figure(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and then queue, choose seats and pay. All ${figure(sale, 'seats')} seats are
-**sold after ${figure(sale, 'soldOutMs', wholeSeconds, ' s**', ` s in ${sale.runs.length} runs`)}, and none is sold twice. The shop and the fans share ${fingerprint().cores} cores.`;
+**sold after ${figure(sale, 'soldOutMs', wholeSeconds, ' s**', ` s in ${sale.runs.length} runs`)}, and none is sold twice. The shop and the fans share ${fingerprint().cores} cores.
+99 % of the buyers have their tickets within **${figure(sale, 'payToTicketP99Ms', seconds, ' s**')} of pressing Pay. For comparison, a
+rehearsal allows ${wholeSeconds(FAN_STEPS.order.maxMs)} s for the payment alone.`;
 }
 
 function spikeSentences(spike: Result): string {
