@@ -55,7 +55,7 @@ A running shop:
   --target <url> --event <id>  its address, and one of its test events
 
 Examples:
-  seatlog load --fans 3000 --seconds 10 --seats 5000
+  seatlog load --fans 600 --seconds 10 --seats 1000 --mix leaving=0
   seatlog load --rate 20 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 1,2,4
   seatlog load compare       (judges the latest two tests)
 

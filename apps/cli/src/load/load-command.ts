@@ -6,7 +6,7 @@ import { UsageError } from '../failures.ts';
 
 const NOTES = `
 Examples:
-  seatlog load --fans 3000 --seconds 10 --seats 5000
+  seatlog load --fans 600 --seconds 10 --seats 1000 --mix leaving=0
   seatlog load --fans 4000 --seconds 10 --seats 6000 --dates 30
   seatlog load --fans 12000 --seconds 10 --seats 20000 --pace find
   seatlog load --crowd --rate 500 --seconds 20
