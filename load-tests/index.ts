@@ -76,6 +76,5 @@ export { STALL_MS, stallDatabase } from './levels/sale/faults/stall-database.ts'
 export { explain } from './levels/sale/outcomes/failures.ts';
 export { AcksHistory, setSwitches } from './levels/sale/shop/api-switches.ts';
 export { placeOpeningOrder } from './levels/sale/shop/opening-order.ts';
-export { addLatencies } from './levels/sale/trials/add-loads.ts';
 export { createVenue } from './levels/sale/venue.ts';
 export { FAN_STEPS } from './engine/run-folder/rehearsal.ts';
