@@ -6,15 +6,10 @@ export async function kafkajsClient({ brokers, acks }: MeasuredClientOptions): P
   const kafka = new Kafka({ clientId: 'bench', brokers: brokers.split(','), logLevel: logLevel.NOTHING });
   const producer = kafka.producer();
   await producer.connect();
-  const batches = new Map<number, { readonly value: Buffer; readonly partition: number }[]>();
   return {
-    send(topic, value, count) {
-      let messages = batches.get(count);
-      if (messages === undefined) {
-        messages = Array.from({ length: count }, () => ({ value, partition: 0 }));
-        batches.set(count, messages);
-      }
-      return producer.send({ topic, acks, messages });
+    sender(topic, value, count) {
+      const messages = Array.from({ length: count }, () => ({ value, partition: 0 }));
+      return () => producer.send({ topic, acks, messages });
     },
     async consume(topic, onRecords) {
       const consumer = kafka.consumer({ groupId: `g-${process.pid}` });
@@ -36,6 +31,5 @@ export async function kafkajsClient({ brokers, acks }: MeasuredClientOptions): P
       });
       await consumer.disconnect();
     },
-    close: () => producer.disconnect(),
   };
 }

@@ -5,15 +5,7 @@
 import { kafkajsClient } from './kafkajs-client.ts';
 import { platformaticClient } from './platformatic-client.ts';
 import { seatlogClient } from './seatlog-client.ts';
-import {
-  SHAPES,
-  topicFor,
-  type ClientName,
-  type MeasuredClient,
-  type MeasuredClientOptions,
-  type Shape,
-  type ShapeName,
-} from './shapes.ts';
+import { type ClientName, type MeasuredClient, type Shape, type ShapeName, SHAPES, topicFor } from './shapes.ts';
 
 export interface RunResult {
   readonly records: number;
@@ -23,13 +15,7 @@ export interface RunResult {
   readonly p50Micros: number | null;
 }
 
-const FACTORIES: Readonly<
-  Record<ClientName, (options: MeasuredClientOptions) => MeasuredClient | Promise<MeasuredClient>>
-> = {
-  seatlog: seatlogClient,
-  kafkajs: kafkajsClient,
-  platformatic: platformaticClient,
-};
+const FACTORIES = { seatlog: seatlogClient, kafkajs: kafkajsClient, platformatic: platformaticClient };
 
 class Stopwatch {
   readonly #warmUpMs: number;
@@ -82,12 +68,14 @@ async function produce(
 ): Promise<RunResult> {
   const topic = topicFor(shape);
   const value = Buffer.alloc(shape.valueBytes, 'x');
-  await client.send(topic, value, 1);
+  const sendOne = client.sender(topic, value, 1);
+  await sendOne();
+  const send = client.sender(topic, value, shape.perSend);
   const stopwatch = new Stopwatch(seconds);
   if (shape.perSend === 1 && shape.inFlight > 1) {
     // Sends in bursts, like an API that receives many requests at the same time.
     for (let isDone = false; !isDone; ) {
-      await Promise.all(Array.from({ length: shape.inFlight }, () => client.send(topic, value, 1)));
+      await Promise.all(Array.from({ length: shape.inFlight }, send));
       isDone = stopwatch.count(shape.inFlight);
     }
     return stopwatch.result();
@@ -97,7 +85,7 @@ async function produce(
   const sendLoop = async (): Promise<void> => {
     while (!isDone) {
       const sentAt = isOneByOne ? performance.now() : 0;
-      await client.send(topic, value, shape.perSend);
+      await send();
       if (isOneByOne) stopwatch.recordLatency(performance.now() - sentAt);
       isDone ||= stopwatch.count(shape.perSend);
     }

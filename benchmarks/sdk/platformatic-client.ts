@@ -6,16 +6,10 @@ const RECORDS_PER_CHECK = 512;
 export function platformaticClient({ brokers, acks }: MeasuredClientOptions): MeasuredClient {
   const bootstrapBrokers = brokers.split(',');
   const producer = new Producer({ clientId: 'bench', bootstrapBrokers });
-  const batches = new Map<string, { topic: string; value: Buffer; partition: number }[]>();
   return {
-    send(topic, value, count) {
-      const name = `${topic} ${count}`;
-      let messages = batches.get(name);
-      if (messages === undefined) {
-        messages = Array.from({ length: count }, () => ({ topic, value, partition: 0 }));
-        batches.set(name, messages);
-      }
-      return producer.send({ acks, messages });
+    sender(topic, value, count) {
+      const messages = Array.from({ length: count }, () => ({ topic, value, partition: 0 }));
+      return () => producer.send({ acks, messages });
     },
     async consume(topic, onRecords) {
       const consumer = new Consumer({
@@ -40,6 +34,5 @@ export function platformaticClient({ brokers, acks }: MeasuredClientOptions): Me
       });
       await consumer.close(true);
     },
-    close: () => producer.close(),
   };
 }

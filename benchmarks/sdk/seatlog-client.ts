@@ -4,16 +4,11 @@ import type { MeasuredClient, MeasuredClientOptions } from './shapes.ts';
 export function seatlogClient({ brokers, acks }: MeasuredClientOptions): MeasuredClient {
   const client = createClient({ brokers, clientId: 'bench' });
   const producer = client.producer({ acks });
-  const batches = new Map<number, { readonly value: Buffer; readonly partition: number }[]>();
   return {
-    send(topic, value, count) {
-      if (count === 1) return producer.send({ topic, value, partition: 0 });
-      let records = batches.get(count);
-      if (records === undefined) {
-        records = Array.from({ length: count }, () => ({ value, partition: 0 }));
-        batches.set(count, records);
-      }
-      return producer.sendAll(topic, records);
+    sender(topic, value, count) {
+      if (count === 1) return () => producer.send({ topic, value, partition: 0 });
+      const records = Array.from({ length: count }, () => ({ value, partition: 0 }));
+      return () => producer.sendAll(topic, records);
     },
     async consume(topic, onRecords) {
       const consumer = client.consumer({
@@ -27,6 +22,5 @@ export function seatlogClient({ brokers, acks }: MeasuredClientOptions): Measure
         if (onRecords(batch.records.length, bytes)) break;
       }
     },
-    close: () => client.close(),
   };
 }

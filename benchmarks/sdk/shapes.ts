@@ -23,13 +23,12 @@ export const SHAPES = {
 } as const satisfies Record<string, Shape>;
 
 export interface MeasuredClient {
-  /** Sends `count` equal records to partition 0. Resolves when they are acknowledged. */
-  send(topic: string, value: Buffer, count: number): Promise<unknown>;
+  /** Returns a function that sends `count` equal records to partition 0, and resolves when they are acknowledged. */
+  sender(topic: string, value: Buffer, count: number): () => Promise<unknown>;
   /**
    * Consumes from the beginning. Calls `onRecords` with the number of records and bytes received, until it returns true.
    */
   consume(topic: string, onRecords: (records: number, bytes: number) => boolean): Promise<void>;
-  close(): Promise<void>;
 }
 
 export interface MeasuredClientOptions {
