@@ -2,8 +2,8 @@
  * Starts PostgreSQL, Redis, a broker, the booking API and the raw server on free ports, with one venue on sale for
  * each of the two servers.
  */
-import { formatSeatId } from '@seatlog/booking';
-import { buildApps, startApp, startBroker, startPostgres, startRedis } from '@seatlog/local-stack';
+import { createVenue } from '@seatlog/load-tests';
+import { buildApps, localUrl, startApp, startBroker, startPostgres, startRedis } from '@seatlog/local-stack';
 import { createTicketingTopics, migrate, putOnSale } from '@seatlog/provisioning';
 import { startChild } from '../broker/child.ts';
 
@@ -23,9 +23,6 @@ export interface RouteServers extends AsyncDisposable {
 
 export const TOKEN_SECRET = 'a secret for the benchmark, longer than 32';
 
-const SEATS_PER_ROW = 50;
-const PRICE = 4500;
-
 export async function startRouteServers(dataDirectory: string, seatsPerVenue: number): Promise<RouteServers> {
   await buildApps(AbortSignal.timeout(600_000), () => {});
   await using resources = new AsyncDisposableStack();
@@ -34,7 +31,13 @@ export async function startRouteServers(dataDirectory: string, seatsPerVenue: nu
   const broker = resources.use(await startBroker({ dataDirectory }));
   await migrate(postgres.url);
   await createTicketingTopics(broker.address, 1);
-  for (const eventId of ['api', 'raw']) await putOnSale(postgres.url, createVenue(eventId, seatsPerVenue));
+  const openSale = async (eventId: string) => {
+    const { event, seatIds } = createVenue(eventId, seatsPerVenue);
+    await putOnSale(postgres.url, event);
+    return { eventId, seatIds: [...seatIds] };
+  };
+  const apiSale = await openSale('api');
+  const rawSale = await openSale('raw');
   const api = resources.use(
     await startApp({
       app: 'booking-api',
@@ -53,42 +56,8 @@ export async function startRouteServers(dataDirectory: string, seatsPerVenue: nu
   const raw = resources.use(await startChild([`${import.meta.dirname}/raw-server.ts`, redis.url, broker.address]));
   const owned = resources.move();
   return {
-    api: {
-      name: 'booking-api',
-      url: api.url,
-      processId: api.process.pid ?? -1,
-      eventId: 'api',
-      seatIds: seatsOf('api', seatsPerVenue),
-    },
-    raw: {
-      name: 'raw',
-      url: `http://127.0.0.1:${raw.port}`,
-      processId: raw.processId,
-      eventId: 'raw',
-      seatIds: seatsOf('raw', seatsPerVenue),
-    },
+    api: { name: 'booking-api', url: api.url, processId: api.process.pid, ...apiSale },
+    raw: { name: 'raw', url: localUrl(raw.port), processId: raw.processId, ...rawSale },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
-}
-
-function createVenue(eventId: string, seats: number) {
-  const rows = Math.ceil(seats / SEATS_PER_ROW);
-  return {
-    eventId,
-    name: 'Benchmark',
-    startsAt: new Date('2999-05-18T19:30:00Z'),
-    currency: 'EUR',
-    sections: [{ name: 'A', rows, seatsPerRow: SEATS_PER_ROW, price: PRICE }],
-  };
-}
-
-function seatsOf(eventId: string, seats: number): string[] {
-  return Array.from({ length: seats }, (_, index) =>
-    formatSeatId({
-      eventId,
-      section: 'A',
-      row: String(1 + Math.floor(index / SEATS_PER_ROW)),
-      number: 1 + (index % SEATS_PER_ROW),
-    }),
-  );
 }
