@@ -50,16 +50,12 @@ async function run(rounds: number, rowCount: number): Promise<DatabaseReport> {
     .transaction()
     .execute((transaction) => writeLedger(transaction, toLedgerChanges({ insertedOrders: orders }), 'seat'));
   await database.destroy();
-  const contenders = await Promise.all([unnest(url), copy(url), singles(url)]);
-  try {
-    const batches: BatchReport[] = [];
-    for (const size of BATCHES) batches.push(await compare(url, contenders, rows, size, rounds));
-    const server = `PostgreSQL ${await select(url, "current_setting('server_version')")}`;
-    const durability = 'synced at each commit';
-    return { benchmark: 'database', node: process.version, server, durability, rounds, batches };
-  } finally {
-    for (const contender of contenders) await contender.close();
-  }
+  await using resources = new AsyncDisposableStack();
+  const contenders = await Array.fromAsync([unnest, copy, singles], async (open) => resources.use(await open(url)));
+  const batches = await Array.fromAsync(BATCHES, (size) => compare(url, contenders, rows, size, rounds));
+  const server = `PostgreSQL ${await select(url, "current_setting('server_version')")}`;
+  const durability = 'synced at each commit';
+  return { benchmark: 'database', node: process.version, server, durability, rounds, batches };
 }
 
 async function compare(

@@ -2,17 +2,17 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { openDatabase, writeLedger } from '@seatlog/booking-database';
+import { query } from '@seatlog/local-stack';
 import pg from 'pg';
 import { from as copyFrom } from 'pg-copy-streams';
 import { toLedgerChanges, type InsertedReservation } from './rows.ts';
 
 export type ContenderName = 'unnest' | 'copy' | 'singles';
 
-export interface Contender {
+export interface Contender extends AsyncDisposable {
   readonly name: ContenderName;
   readonly serverProcessId: number;
   insert(rows: readonly InsertedReservation[]): Promise<void>;
-  close(): Promise<void>;
 }
 
 const COLUMNS =
@@ -32,7 +32,7 @@ export async function unnest(url: string): Promise<Contender> {
         .transaction()
         .setIsolationLevel('read committed')
         .execute((transaction) => writeLedger(transaction, toLedgerChanges({ insertedReservations: rows }), 'seat')),
-    close: () => database.destroy(),
+    [Symbol.asyncDispose]: () => database.destroy(),
   };
 }
 
@@ -51,7 +51,7 @@ export async function copy(url: string): Promise<Contender> {
       const target = client.query(copyFrom(`COPY reservations (${COLUMNS}) FROM STDIN`));
       await pipeline(Readable.from([Buffer.from(lines.join(''))]), target);
     },
-    close: () => client.end(),
+    [Symbol.asyncDispose]: () => client.end(),
   };
 }
 
@@ -67,7 +67,7 @@ export async function singles(url: string): Promise<Contender> {
       for (const row of rows) await client.query({ name: 'insert', text, values: toFields(row) });
       await client.query('COMMIT');
     },
-    close: () => client.end(),
+    [Symbol.asyncDispose]: () => client.end(),
   };
 }
 
@@ -97,16 +97,7 @@ async function openClient(url: string, applicationName: string): Promise<pg.Clie
 }
 
 async function findServerProcess(url: string, applicationName: string): Promise<number> {
-  const client = await openClient(url, 'benchmark-asks');
-  try {
-    const { rows } = await client.query<{ pid: number }>(
-      'SELECT pid FROM pg_stat_activity WHERE application_name = $1',
-      [applicationName],
-    );
-    const [found] = rows;
-    if (found === undefined) throw new Error(`no PostgreSQL process found for ${applicationName}`);
-    return found.pid;
-  } finally {
-    await client.end();
-  }
+  const { rows } = await query(url, 'SELECT pid FROM pg_stat_activity WHERE application_name = $1', [applicationName]);
+  if (rows[0] === undefined) throw new Error(`no PostgreSQL process found for ${applicationName}`);
+  return Number(rows[0]['pid']);
 }
