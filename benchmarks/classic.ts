@@ -36,9 +36,8 @@ async function withBroker<Result>(
 ): Promise<Result> {
   const broker = await startBrokerProcess(directory, { ...SETTINGS, ...settings });
   const waitForLine: WaitForLine = async (pattern) => {
-    const find = () => broker.output.find((line) => pattern.test(line));
-    await until(`the broker logs ${pattern}`, () => find() !== undefined);
-    return JSON.parse(find() ?? '{}') as Record<string, unknown>;
+    const line = await until(`the broker logs ${pattern}`, () => broker.output.find((each) => pattern.test(each)));
+    return JSON.parse(line) as Record<string, unknown>;
   };
   try {
     const { port } = await waitForLine(/Classic listener started/);

@@ -6,7 +6,7 @@
 import { decodeComparison, encodeComparison } from './codec/batches.ts';
 import { checksumComparison } from './codec/checksums.ts';
 import { validationComparison } from './codec/validation.ts';
-import { compare, type Comparison, type ComparisonResult, formatComparison } from './runner/comparison.ts';
+import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { codecOutput } from './deprecated.ts';
 import { printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
@@ -18,21 +18,17 @@ export interface CodecReport {
   readonly results: readonly ComparisonResult[];
 }
 
-async function run(rounds: number): Promise<CodecReport> {
-  const comparisons: Comparison[] = [
-    await encodeComparison(1024),
-    await encodeComparison(100),
-    await decodeComparison(1024),
-    await decodeComparison(100),
-    validationComparison(),
-    checksumComparison(1024),
-    checksumComparison(16_384),
-    checksumComparison(1_048_576),
-  ];
-  const results: ComparisonResult[] = [];
-  for (const comparison of comparisons) results.push(await compare(comparison, rounds));
-  return { benchmark: 'codec', node: process.version, rounds, results };
-}
-
-const report = await run(readArguments('codec').rounds);
-printReport(report.results.map(formatComparison).join('\n'), codecOutput(report));
+const { rounds } = readArguments('codec');
+const comparisons = [
+  await encodeComparison(1024),
+  await encodeComparison(100),
+  await decodeComparison(1024),
+  await decodeComparison(100),
+  validationComparison(),
+  checksumComparison(1024),
+  checksumComparison(16_384),
+  checksumComparison(1_048_576),
+];
+const results = await Array.fromAsync(comparisons, (comparison) => compare(comparison, rounds));
+const report: CodecReport = { benchmark: 'codec', node: process.version, rounds, results };
+printReport(results.map(formatComparison).join('\n'), codecOutput(report));

@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { createVenue, defaultSettings, startGenerator } from '@seatlog/load-tests';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { timed } from './broker/process-cpu.ts';
 import type { Peer, SeenRequest } from './generator/peers-main.ts';
 import { printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
@@ -27,10 +27,9 @@ const CONNECTIONS = 100;
 const PEER = join(import.meta.dirname, 'generator', 'peers-main.ts');
 const { rounds, perSecond } = readArguments('generator');
 
-async function cpuMicros(pid: number, send: () => Promise<number>): Promise<number> {
-  const before = cpuNanoseconds(pid);
-  const accepted = await send();
-  return (cpuNanoseconds(pid) - before) / 1000 / accepted;
+async function microsPerOrder(pid: number, send: () => Promise<number>): Promise<number> {
+  const { result: accepted, cpuMicros } = await timed([pid], send);
+  return cpuMicros / accepted;
 }
 
 await using shop = new RemoteObject<Peer>(PEER);
@@ -50,9 +49,9 @@ const cannon = { url, connections: CONNECTIONS, overallRate: perSecond, amount: 
 const offer = async (): Promise<number> =>
   (await generator.call('offer', 'measurement', perSecond, SECONDS)).counts.acked;
 const measured = await afterWarmUp(rounds, async () => {
-  const own = await cpuMicros(generator.pid, offer);
+  const own = await microsPerOrder(generator.pid, offer);
   const request = (await shop.call('firstOrder')) as SeenRequest;
-  const other = await cpuMicros(peer.pid, () => peer.call('autocannon', cannon, request));
+  const other = await microsPerOrder(peer.pid, () => peer.call('autocannon', cannon, request));
   return { seatlogCpuMicros: own, autocannonCpuMicros: other, timesAutocannon: own / other };
 });
 const report: GeneratorReport = { benchmark: 'generator', rounds, perSecond, ...medians(measured) };

@@ -7,17 +7,11 @@
 import { buildApps } from '@seatlog/local-stack';
 import { createPlan, galaPlan } from '@seatlog/web/testing';
 import { launchChromium } from '@seatlog/test-services/chromium';
-import { median, percent, printReport, table } from './runner/report.ts';
+import { percent, printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-import { repeat } from './runner/rounds.ts';
-import { type ChangesMeasurement, measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
+import { medians, repeat } from './runner/rounds.ts';
+import { measureChanges, measureFirstPaint, measureZoom } from './web/pages.ts';
 import { measureViewers } from './web/viewers.ts';
-
-interface Round extends ChangesMeasurement {
-  readonly firstPaintMs: number;
-  readonly firstPaintOnPhoneMs: number;
-  readonly zoomMsPerFrame: number;
-}
 
 const { repeats, seconds } = readArguments('web');
 
@@ -25,25 +19,18 @@ await buildApps(AbortSignal.timeout(600_000), () => {});
 const browser = await launchChromium();
 const large = createPlan('arena', 20, 25, 40);
 const medium = createPlan('hall', 5, 10, 40);
-const rounds: Round[] = await repeat(repeats, async () => ({
+const rounds = await repeat(repeats, async () => ({
   firstPaintMs: await measureFirstPaint(browser, galaPlan, 'loopback'),
   firstPaintOnPhoneMs: await measureFirstPaint(browser, galaPlan, 'phone'),
   ...(await measureChanges(browser, medium, seconds)),
   zoomMsPerFrame: await measureZoom(browser, large),
 }));
 await browser.close();
-const of = (name: keyof Round): number => median(rounds.map((round) => round[name]));
 const report = {
   benchmark: 'web',
   node: process.version,
   repeats,
-  firstPaintMs: of('firstPaintMs'),
-  firstPaintOnPhoneMs: of('firstPaintOnPhoneMs'),
-  frameRateAtRest: of('frameRateAtRest'),
-  frameRate: of('frameRate'),
-  shareOfRestingRate: median(rounds.map(({ frameRate, frameRateAtRest }) => frameRate / frameRateAtRest)),
-  workMsPerFrame: of('workMsPerFrame'),
-  zoomMsPerFrame: of('zoomMsPerFrame'),
+  ...medians(rounds),
   projector: await measureViewers(seconds),
 };
 const ms = (value: number): string => `${value.toFixed(1)} ms`;

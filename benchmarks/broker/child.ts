@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { StackProcess, until } from '@seatlog/local-stack';
+import { readFileSync } from 'node:fs';
+import { StackProcess, until, wipeDataDirectory } from '@seatlog/local-stack';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
 
 const START_TIMEOUT_MS = 60_000;
 /** Short, because some benchmarks measure the time of a start. */
@@ -26,7 +25,7 @@ export async function startChild(
   nodeArguments: readonly string[],
   portOf: (line: Record<string, unknown>) => number | null = ({ port }) => (typeof port === 'number' ? port : null),
 ): Promise<Child> {
-  const dataDirectory = mkdtempSync(join(tmpdir(), 'seatlog-child-'));
+  const dataDirectory = temporaryFolder('child').path;
   const readLines = (): string[] => readFileSync(child.logFile, 'utf8').split('\n').slice(0, -1);
   const findAnnouncement = (): Record<string, unknown> | undefined =>
     readLines()
@@ -46,7 +45,7 @@ export async function startChild(
   const announcement = findAnnouncement() ?? {};
   const stop = async (): Promise<void> => {
     if ((await child.stop()).code) process.stderr.write(child.logTail());
-    rmSync(dataDirectory, { recursive: true, force: true });
+    wipeDataDirectory(dataDirectory);
   };
   return {
     processId: child.pid,

@@ -17,13 +17,13 @@ export function cpuNanoseconds(processId: number, threads?: RegExp): number {
   return total;
 }
 
-/** Returns how long the work takes, and the CPU time that these processes use meanwhile. */
-export async function timed(processIds: readonly number[], work: () => Promise<unknown>) {
+/** Returns the result of the work, how long it takes, and the CPU time that these processes use meanwhile. */
+export async function timed<Result>(processIds: readonly number[], work: () => Promise<Result>) {
   const micros = (): number => processIds.reduce((sum, processId) => sum + cpuNanoseconds(processId), 0) / 1000;
   const before = micros();
   const start = performance.now();
-  await work();
-  return { seconds: (performance.now() - start) / 1000, cpuMicros: micros() - before };
+  const result = await work();
+  return { result, seconds: (performance.now() - start) / 1000, cpuMicros: micros() - before };
 }
 
 /** macOS has no /proc. Its `ps` prints minutes and seconds, with a resolution of 10 ms. */

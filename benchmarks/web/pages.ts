@@ -37,6 +37,7 @@ export async function measureFirstPaint(browser: Browser, plan: Plan, device: 'l
 export interface ChangesMeasurement {
   readonly frameRateAtRest: number;
   readonly frameRate: number;
+  readonly shareOfRestingRate: number;
   /** CPU time of the main thread for each frame with changes. */
   readonly workMsPerFrame: number;
 }
@@ -54,7 +55,7 @@ export async function measureChanges(browser: Browser, plan: Plan, seconds: numb
   const before = await busyMs(session);
   await changeSeats(server, seconds);
   const workMsPerFrame = ((await busyMs(session)) - before) / (seconds * TICKS_PER_SECOND);
-  return { frameRateAtRest, frameRate, workMsPerFrame };
+  return { frameRateAtRest, frameRate, shareOfRestingRate: frameRate / frameRateAtRest, workMsPerFrame };
 }
 
 async function changeSeats({ hall }: ShopServer, seconds: number): Promise<void> {

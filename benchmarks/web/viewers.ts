@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { cpuNanoseconds } from '../broker/process-cpu.ts';
+import { timed } from '../broker/process-cpu.ts';
 import { type Sale, startSale } from '../sale/sale.ts';
 
 const VIEWERS = 1000;
@@ -30,8 +30,6 @@ export async function measureViewers(seconds: number): Promise<ProjectorLoad> {
 /** Warms up for `seconds`, then measures for as long. */
 async function measureLoad(processId: number, sale: Sale, seconds: number): Promise<number> {
   await sale.offer(ORDERS_PER_SECOND, seconds);
-  const cpuBefore = cpuNanoseconds(processId);
-  const start = performance.now();
-  await sale.offer(ORDERS_PER_SECOND, seconds);
-  return (cpuNanoseconds(processId) - cpuBefore) / 1e6 / (performance.now() - start);
+  const measured = await timed([processId], () => sale.offer(ORDERS_PER_SECOND, seconds));
+  return measured.cpuMicros / 1e6 / measured.seconds;
 }
