@@ -8,7 +8,7 @@
 import { startBrokerProcess } from './broker/broker-process.ts';
 import { compareFetch, type FetchResult } from './broker/fetch-comparison.ts';
 import { compareProduce, type ProduceResult } from './broker/produce-comparison.ts';
-import { percent, printReport, table, thousands, times } from './runner/report.ts';
+import { MIB, percent, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { formatReport as formatClients, run as compareClients, type SdkReport } from './sdk.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
@@ -24,7 +24,6 @@ export interface BrokerReport {
   readonly clients: SdkReport;
 }
 
-const MIB = 1024 * 1024;
 /** Short, because the fastest clients write 1 GB/s, and too many dirty pages slow down all writers. */
 const CLIENT_SECONDS = 0.5;
 const CLIENT_SHAPES = ['produce-1000x1k', 'produce-100x1k-5-in-flight', 'sequential-100'] as const;
@@ -34,12 +33,10 @@ const SMALL_BATCH_SHARE = 0.5;
 async function run(rounds: number, mebibytes: number): Promise<BrokerReport> {
   using directory = temporaryFolder('broker-benchmark');
   await using broker = await startBrokerProcess(directory.path);
-  const produce: ProduceResult[] = [];
-  for (const recordsPerBatch of BATCHES) {
-    const share = recordsPerBatch === 1 ? SMALL_BATCH_SHARE : 1;
-    const bytesPerMeasurement = mebibytes * MIB * share;
-    produce.push(await compareProduce(broker, directory.path, recordsPerBatch, { rounds, bytesPerMeasurement }));
-  }
+  const produce = await Array.fromAsync(BATCHES, (recordsPerBatch) => {
+    const bytesPerMeasurement = mebibytes * MIB * (recordsPerBatch === 1 ? SMALL_BATCH_SHARE : 1);
+    return compareProduce(broker, directory.path, recordsPerBatch, rounds, bytesPerMeasurement);
+  });
   const fetch = await compareFetch(broker, rounds, mebibytes * MIB * 4);
   const address = `127.0.0.1:${broker.port}`;
   const clients = await compareClients(rounds, CLIENT_SECONDS, CLIENT_SHAPES, address);

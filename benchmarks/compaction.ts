@@ -5,11 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type KafkaClient, type Producer } from '@seatlog/kafka-client';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import type { Child } from './broker/child.ts';
-import { printReport, table, thousands } from './runner/report.ts';
+import { MIB, printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
-const MIB = 1024 * 1024;
 const VALUE_BYTES = 100;
 const RECORDS_PER_STEP = 10_000;
 const PROBE_TOPIC = 'probe';

@@ -17,7 +17,7 @@ import {
 } from './footprint/footprint-round.ts';
 import { RECORDS_PER_BATCH } from './footprint/produce-load.ts';
 import { startBareNode } from './footprint/ready-process.ts';
-import { percent, printReport, table, times } from './runner/report.ts';
+import { MIB, percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { medians, repeat } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
@@ -45,8 +45,6 @@ export interface FootprintReport extends Footprint {
   readonly slowestLargeStoppedMs: number;
   readonly recovery: Recovery;
 }
-
-const MIB = 1024 * 1024;
 
 const START_LABELS: Readonly<Record<StartCase, string>> = {
   bareNode: 'bare node -e that serves /healthz',

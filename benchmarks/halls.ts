@@ -13,7 +13,7 @@ import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { peakResidentBytes, residentBytes } from './footprint/resident-memory.ts';
-import { printReport, table, thousands, times } from './runner/report.ts';
+import { MIB, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
@@ -26,7 +26,6 @@ const SERVICES = ['booking-api', 'seat-projector', 'console'] as const;
 const MAX_BACK_OFFICE_PERCENT = 10;
 /** That of a service in docker-compose.yml. */
 const MAX_MIB = 512;
-const MIB = 2 ** 20;
 const TIMEOUT_MS = 600_000;
 
 const { seats: sizes, seconds } = readArguments('halls');

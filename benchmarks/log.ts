@@ -11,7 +11,7 @@ import { appendComparison, type AppendShape, type PreparedComparison } from './l
 import { closeLog } from './log/log-under-test.ts';
 import { readComparison } from './log/read-comparison.ts';
 import { cleanOpen, type CleanOpenResult, recoveryComparison, type RecoveryResult } from './log/start-comparison.ts';
-import { percent, printReport } from './runner/report.ts';
+import { MIB, percent, printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
@@ -25,7 +25,6 @@ export interface LogReport {
 }
 
 const KIB = 1024;
-const MIB = 1024 * KIB;
 
 const APPENDS: readonly AppendShape[] = [
   { batchBytes: KIB, batchesPerTurn: 1, durability: 'page cache' },

@@ -3,6 +3,7 @@
  * of the same size.
  */
 import { apis, batchLastOffset, batchSizeInBytes, encodeRequest } from '@seatlog/kafka-protocol';
+import { MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import type { Child } from './child.ts';
 import { timed } from './process-cpu.ts';
@@ -20,7 +21,6 @@ export interface FetchResult {
   readonly shareOfCpu: number;
 }
 
-const MIB = 1024 * 1024;
 const HOT_BYTES = 16 * MIB;
 const RECORDS_PER_BATCH = 16;
 const FETCH_VERSION = 11;

@@ -4,6 +4,7 @@
  * CPU time per MiB of batches.
  */
 import { apis, encodeRequest, ErrorCode, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
+import { MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { type Child, startChild } from './child.ts';
 import { timed } from './process-cpu.ts';
@@ -23,34 +24,28 @@ export interface ProduceResult {
   readonly timesFloor: number;
 }
 
-export interface ProduceComparisonOptions {
-  readonly rounds: number;
-  readonly bytesPerMeasurement: number;
-}
-
 const RECORD_BYTES = 1024;
 const PRODUCE_VERSION = 7;
 /** Size of one write of the client, and the maximum number of bytes in flight. */
 const PIECE_BYTES = 64 * 1024;
 const WINDOW_BYTES = 1024 * 1024;
-const MIB = 1024 * 1024;
 
 export async function compareProduce(
   broker: Child,
   directory: string,
   recordsPerBatch: number,
-  options: ProduceComparisonOptions,
+  rounds: number,
+  bytesPerMeasurement: number,
 ): Promise<ProduceResult> {
-  const { rounds, bytesPerMeasurement: bytes } = options;
   const batch = makeBatch(recordsPerBatch);
   const floor = async (mode: string): Promise<number> => {
     const piece = pieceOf(makeFrame('floor', batch));
     await using server = await startBareServer(mode, batch.length, piece.length, `${directory}/floor.bin`);
-    const { cpuMicros, count } = await sendPieces(server, piece, 1, bytes);
+    const { cpuMicros, count } = await sendPieces(server, piece, 1, bytesPerMeasurement);
     return cpuMicros / ((count * piece.length) / MIB);
   };
   const measured = await afterWarmUp(rounds, async () => {
-    const own = await measureBroker(broker, recordsPerBatch, batch, bytes);
+    const own = await measureBroker(broker, recordsPerBatch, batch, bytesPerMeasurement);
     await waitForFileDeletion(`${directory}/log`);
     const floors = {
       receiveMicrosPerMib: await floor('receive'),
@@ -97,8 +92,8 @@ async function measureBroker(broker: Child, recordsPerBatch: number, batch: Uint
 }
 
 /** Sends one request to check that the broker accepts the batch. Returns the size of a response. */
-export async function responseSize(client: RawClient, topic: string, batch: Uint8Array, acks = 1): Promise<number> {
-  const body = produceBody(topic, batch, acks);
+export async function responseSize(client: RawClient, topic: string, batch: Uint8Array): Promise<number> {
+  const body = produceBody(topic, batch);
   const response = await client.request(apis.produce, PRODUCE_VERSION, body);
   const errorCode = response.responses[0]?.partitionResponses[0]?.errorCode;
   if (errorCode !== ErrorCode.NONE) throw new Error(`the broker rejected the batch with error ${errorCode}`);
@@ -107,22 +102,22 @@ export async function responseSize(client: RawClient, topic: string, batch: Uint
   return 4 + 4 + 4 + 2 + nameBytes + 4 + 4 + 2 + 8 + 8 + 8 + 4;
 }
 
-function produceBody(topic: string, records: Uint8Array, acks = 1) {
-  return { acks, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: [{ index: 0, records }] }] };
+function produceBody(topic: string, records: Uint8Array) {
+  return { acks: 1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: [{ index: 0, records }] }] };
 }
 
-export function makeFrame(topic: string, batch: Uint8Array, acks = 1): Uint8Array {
-  return Buffer.concat(encodeRequest(apis.produce, PRODUCE_VERSION, 7, 'benchmark', produceBody(topic, batch, acks)));
+export function makeFrame(topic: string, batch: Uint8Array): Uint8Array {
+  return Buffer.concat(encodeRequest(apis.produce, PRODUCE_VERSION, 7, 'benchmark', produceBody(topic, batch)));
 }
 
 export function pieceOf(frame: Uint8Array): Uint8Array {
   return Buffer.concat(Array.from({ length: Math.max(1, Math.floor(PIECE_BYTES / frame.length)) }, () => frame));
 }
 
-/** Creates a batch in which each record takes `recordBytes`, including its framing. */
-export function makeBatch(recordsPerBatch: number, timestamp = Date.now(), recordBytes = RECORD_BYTES): Uint8Array {
+/** Creates a batch in which each record takes `RECORD_BYTES`, including its framing. */
+export function makeBatch(recordsPerBatch: number, timestamp = Date.now()): Uint8Array {
   const writer = new MemoryRecordsBuilder({ maxBytes: 4 * MIB });
-  const value = Buffer.alloc(recordBytes - 9, 'seat');
+  const value = Buffer.alloc(RECORD_BYTES - 9, 'seat');
   for (let index = 0; index < recordsPerBatch; index += 1) writer.append(timestamp, null, value);
   return writer.build({});
 }

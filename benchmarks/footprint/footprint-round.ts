@@ -5,8 +5,8 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bareLoop, measureTime } from '../log/start-comparison.ts';
-import { loadBareServer, loadBroker, createPartitions, startWritingServer } from './produce-load.ts';
-import { type ReadyProcess, startBareNode, startBrokerUntilReady } from './ready-process.ts';
+import { createPartitions, loadBroker, peakOfBareServer } from './produce-load.ts';
+import { type ReadyProcess, startBareNode, startBrokerUntilReady, type StartTime } from './ready-process.ts';
 import { peakResidentBytes, residentBytes } from './resident-memory.ts';
 
 export const PARTITIONS = 1000;
@@ -14,11 +14,6 @@ export const PARTITIONS = 1000;
 export const LARGE_BYTES = 1_000_000_000;
 /** Time for a process to become idle before its memory is read. */
 const IDLE_DELAY_MS = 1500;
-
-export interface StartTime {
-  readonly wallMs: number;
-  readonly cpuMs: number;
-}
 
 export type StartCase = 'bareNode' | 'empty' | 'partitions' | 'largeStopped' | 'largeKilled' | 'bareLoop';
 export type MemoryCase =
@@ -41,7 +36,7 @@ export interface Footprint {
 export async function measureRound(directory: string): Promise<Footprint> {
   const bareNode = await startAndStop(startBareNode);
   const partitions = await startAndStop(() => startBrokerUntilReady(`${directory}/partitions`, 'stopped'));
-  const bareServerUnderLoad = await measureBareServer(directory);
+  const bareServerUnderLoad = await peakOfBareServer(directory, LARGE_BYTES);
   const large = `${directory}/large`;
   try {
     const loaded = await measureLoad(large);
@@ -88,7 +83,7 @@ export async function preparePartitions(directory: string): Promise<void> {
 async function startAndStop(start: () => Promise<ReadyProcess>) {
   await using child = await start();
   await delay(IDLE_DELAY_MS);
-  return { start: startTime(child), resident: residentBytes(child.processId) };
+  return { start: child.start, resident: residentBytes(child.processId) };
 }
 
 async function measureLoad(directory: string) {
@@ -101,17 +96,8 @@ async function measureLoad(directory: string) {
       topic = await loadBroker(broker.port, LARGE_BYTES);
     });
     await delay(IDLE_DELAY_MS);
-    return { start: startTime(broker), topic, idle, underLoad, afterLoad: residentBytes(broker.processId) };
+    return { start: broker.start, topic, idle, underLoad, afterLoad: residentBytes(broker.processId) };
   } finally {
     await broker.kill();
   }
-}
-
-async function measureBareServer(directory: string): Promise<number> {
-  await using server = await startWritingServer(directory);
-  return await peakResidentBytes(server.processId, () => loadBareServer(server.port, LARGE_BYTES));
-}
-
-function startTime({ readyMs, cpuMs }: ReadyProcess): StartTime {
-  return { wallMs: readyMs, cpuMs };
 }

@@ -1,9 +1,9 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { until } from '@seatlog/local-stack';
-import type { Child } from '../broker/child.ts';
 import { makeBatch, makeFrame, pieceOf, responseSize, startBareServer } from '../broker/produce-comparison.ts';
 import { RawClient } from '@seatlog/load-tests/instruments';
 import { assertRecordCount, createTopic } from '../broker/topics.ts';
+import { peakResidentBytes } from './resident-memory.ts';
 
 export const RECORDS_PER_BATCH = 16;
 /** Maximum number of 64 KiB pieces in flight. */
@@ -35,17 +35,16 @@ export async function loadBroker(port: number, bytes: number): Promise<string> {
   return topic;
 }
 
-export function startWritingServer(directory: string): Promise<Child> {
+/** Sends the same load to a server that only checksums and writes it. Returns the peak of its resident memory. */
+export async function peakOfBareServer(directory: string, bytes: number): Promise<number> {
   const batch = makeBatch(RECORDS_PER_BATCH);
   const piece = pieceOf(makeFrame('floor', batch));
-  return startBareServer('write', batch.length, piece.length, `${directory}/floor.bin`);
-}
-
-export async function loadBareServer(port: number, bytes: number): Promise<void> {
-  const piece = pieceOf(makeFrame('floor', makeBatch(RECORDS_PER_BATCH)));
-  const client = await RawClient.open(port);
-  await client.pipeline([piece], [1], Math.floor(bytes / piece.length), MAX_IN_FLIGHT);
-  client.close();
+  await using server = await startBareServer('write', batch.length, piece.length, `${directory}/floor.bin`);
+  return await peakResidentBytes(server.processId, async () => {
+    const client = await RawClient.open(server.port);
+    await client.pipeline([piece], [1], Math.floor(bytes / piece.length), MAX_IN_FLIGHT);
+    client.close();
+  });
 }
 
 export async function createPartitions(port: number, count: number): Promise<void> {

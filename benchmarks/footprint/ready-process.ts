@@ -6,10 +6,14 @@ import { startBrokerProcess } from '../broker/broker-process.ts';
 import { type Child, startChild } from '../broker/child.ts';
 import { cpuNanoseconds } from '../broker/process-cpu.ts';
 
-export interface ReadyProcess extends Child {
-  readonly readyMs: number;
+export interface StartTime {
+  readonly wallMs: number;
   /** CPU time until the first 200. */
   readonly cpuMs: number;
+}
+
+export interface ReadyProcess extends Child {
+  readonly start: StartTime;
 }
 
 const BARE = `
@@ -46,9 +50,9 @@ async function timeToReady(start: () => Promise<Child>): Promise<ReadyProcess> {
   const child = await start();
   try {
     const { status } = await fetch(`http://${String(child.announcement['http'])}/healthz`);
-    const readyMs = performance.now() - startedAt;
+    const wallMs = performance.now() - startedAt;
     if (status !== 200) throw new Error(`/healthz returned ${status} after the process reported its port`);
-    return { ...child, readyMs, cpuMs: cpuNanoseconds(child.processId) / 1e6 };
+    return { ...child, start: { wallMs, cpuMs: cpuNanoseconds(child.processId) / 1e6 } };
   } catch (error) {
     await child.stop();
     throw error;

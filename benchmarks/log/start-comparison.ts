@@ -1,10 +1,9 @@
 import * as fs from 'node:fs';
 import { batchCrc, batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
-import { median } from '../runner/report.ts';
+import { median, MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { closeLog, fill, openLog, type OpenedLog, TOPIC } from './log-under-test.ts';
 
-const MIB = 1024 * 1024;
 const CRC_START = 21;
 
 export interface RecoveryResult {

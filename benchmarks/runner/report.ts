@@ -2,6 +2,8 @@
 
 export { median } from '@seatlog/load-tests/instruments';
 
+export const MIB = 1024 * 1024;
+
 export const percent = (share: number): string => `${(share * 100).toFixed(0)} %`;
 export const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 export const thousands = (value: number): string => Math.round(value).toLocaleString('en');
