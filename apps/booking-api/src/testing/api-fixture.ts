@@ -15,9 +15,11 @@ import {
   type CatalogueSeat,
   type EventWithHall,
   type LiveReservation,
+  openDatabase,
   type OrderState,
   type StoredLogo,
 } from '@seatlog/booking-database';
+import { DATABASE } from '@seatlog/booking-database/nest';
 import { type Hall, plainSeat } from '@seatlog/seating-plans';
 import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { testRedis } from '@seatlog/test-services';
@@ -317,6 +319,9 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     builder.overrideProvider(token).useValue(repository);
   }
   const compiled = await builder
+    // The service's own pool would keep it unready, because it waits for a schema.
+    .overrideProvider(DATABASE)
+    .useValue(openDatabase({ url: configuration.DATABASE_URL, applicationName: 'booking-api' }))
     .overrideProvider(SeatLock)
     .useValue(seatLock)
     .overrideProvider(ReservationPublisher)
