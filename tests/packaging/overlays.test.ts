@@ -4,6 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { controllerRoutes, shopRoutes } from '../compatibility/surface/routes.ts';
 import { type Manifest, Overlay } from './manifests.ts';
 
+interface Ingress {
+  rules: [
+    { host: string; http: { paths: { path: string; pathType: string; backend: { service: { name: string } } }[] } },
+  ];
+}
+
 const NOT_SERVICES = ['gateway', 'provision', 'seatlog'];
 const rendered = new Map();
 const render = (folder: string): Promise<Overlay> =>
@@ -38,7 +44,7 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
 
   it('keeps the Pod Security level `restricted`', async () => {
     const overlay = await render(folder);
-    const jobs = overlay.all<any>('CronJob').map(({ spec }) => spec.jobTemplate);
+    const jobs = overlay.all<{ jobTemplate: Manifest }>('CronJob').map(({ spec }) => spec.jobTemplate);
     for (const { spec } of [...overlay.all('Deployment', 'StatefulSet'), ...jobs]) {
       const { securityContext, containers, initContainers = [] } = spec.template.spec;
       expect(securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
@@ -67,10 +73,9 @@ it('a trial needs only the secret that it generates, and leaves one of two cores
 
 it('a public shop publishes the routes of buyers under one name, and none that the Caddyfile hides', async () => {
   const overlay = await render('public');
-  const [{ host, http }] = overlay.all<any>('Ingress')[0]!.spec.rules;
-  const paths: any[] = http.paths;
+  const [{ host, http }] = overlay.all<Ingress>('Ingress')[0]!.spec.rules;
   const serviceOf = (url: string) =>
-    paths
+    http.paths
       .filter(({ path, pathType }) => url === path || (pathType === 'Prefix' && url.startsWith(`${path}/`)))
       .toSorted((one, other) => other.path.length - one.path.length)[0]?.backend.service.name;
   const routes = [...shopRoutes(), ...controllerRoutes('booking-api')].map(([route]) => /\/[^`]*/.exec(route!)![0]);

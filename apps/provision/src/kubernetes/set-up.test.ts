@@ -1,20 +1,28 @@
 import { expect, it } from 'vitest';
+import type { KubernetesApi } from './kubernetes-api.ts';
 import { setFirstReplicas } from './first-replicas.ts';
 import { ensureLogin, ensureTrialSecret } from './secrets.ts';
 
-function cluster(objects: Record<string, any>) {
-  const api = async (method: string, path: string, body?: any) => {
+interface Resource {
+  metadata?: object;
+  spec?: { replicas: number };
+  data?: Record<string, string>;
+  stringData?: Record<string, string>;
+}
+
+function cluster(objects: Record<string, Resource>) {
+  const api = async (method: string, path: string, { metadata, spec, stringData = {} }: Resource = {}) => {
     if (method === 'GET') return objects[path] ?? null;
-    if (path.endsWith('/scale')) return Object.assign(objects[path.replace('/scale', '')].spec, body.spec);
-    const data = Object.entries<string>(body.stringData).map(([key, value]) => [key, btoa(value)]);
-    const name = method === 'POST' ? `secrets/${body.metadata.name}` : path;
+    if (path.endsWith('/scale')) return Object.assign(objects[path.replace('/scale', '')] ?? {}, { spec });
+    const data = Object.entries(stringData).map(([key, value]) => [key, btoa(value)]);
+    const name = method === 'POST' ? `secrets/${(metadata as { name: string }).name}` : path;
     objects[name] = { data: { ...objects[name]?.data, ...Object.fromEntries(data) } };
     return objects[name];
   };
-  return { api, objects };
+  return { api: api as KubernetesApi, objects };
 }
 
-it.for([
+it.for<[string, number, string, object, number]>([
   ['has the default', 1, 'kubectl-client-side-apply', {}, 2],
   ['was scaled down', 1, 'kubectl', {}, 1],
   ['was scaled up', 3, 'kubectl', {}, 3],
@@ -29,7 +37,7 @@ it.for([
   };
   const { api, objects } = cluster({ 'deployments/seat-projector': { metadata, spec: { replicas } } });
   await setFirstReplicas(api);
-  expect(objects['deployments/seat-projector'].spec.replicas).toBe(expected);
+  expect(objects['deployments/seat-projector']?.spec?.replicas).toBe(expected);
 });
 
 it('generates only the secrets that are missing, and never changes one', async () => {
@@ -40,7 +48,7 @@ it('generates only the secrets that are missing, and never changes one', async (
     structuredClone(objects),
   ];
   expect(await generate()).toEqual(await generate());
-  const { TOKEN_SECRET, DATABASE_URL, POSTGRES_PASSWORD } = objects['secrets/ticketing'].data;
+  const { TOKEN_SECRET = '', DATABASE_URL = '', POSTGRES_PASSWORD = '' } = objects['secrets/ticketing']?.data ?? {};
   expect(atob(TOKEN_SECRET)).toBe('of-a-backup');
   expect(new URL(atob(DATABASE_URL)).password).toBe(atob(POSTGRES_PASSWORD));
   expect(atob(POSTGRES_PASSWORD)).toMatch(/^\w{64}$/);
