@@ -50,7 +50,8 @@ type FollowersReport = Readonly<
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
-const crowdRate = ({ isSmall }: Options): number => (isSmall ? 20 : 1000);
+/** More than the shop accepts on two fast cores, because a figure would otherwise only show the load. */
+const crowdRate = ({ isSmall }: Options): number => (isSmall ? 20 : 3000);
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
 export const ARRIVAL_SECONDS = 60;
 
