@@ -17,8 +17,6 @@ const ratio: Format = (value) => value.toFixed(2);
 
 /** A seller that accepts this share of the buyers is limited by the load, and not by its speed. */
 const KEEPS_UP = 0.95;
-const MINIMAL_SALE_OMITS = `The minimal sale does less: it has no prices, sessions, seat map, mails or refunds, and it only notes each payment in
-its memory, while the shop calls a simulated provider over HTTP.`;
 
 const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
 const TABLES: Blocks = {
@@ -82,7 +80,8 @@ function spikeSentences(spike: Result): string {
   return `**A spike.** ${thousands(rate)} buyers per second order without pages or a queue. The shop accepts
 **${figure(spike, 'ownAccepted', thousands, ' orders per second**', ` in ${spike.runs.length} runs`)}. The [minimal sale](examples/minimal-sale/README.md) gets the same
 load in turns. It accepts **${thousands(best)}** in its best run, ${verdict}.
-${MINIMAL_SALE_OMITS}`;
+The minimal sale does less: it has no prices, sessions, seat map, mails or refunds, and it only notes each payment in
+its memory, while the shop calls a simulated provider over HTTP.`;
 }
 
 function kafkaSentences(kafka: Result): string {
@@ -133,7 +132,6 @@ function spikeBlock(spike: Result): string {
   ]);
   return `For comparison, one generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
 in turns. Here, both use the same three brokers, PostgreSQL and Redis. A turn ends when its payments are captured.
-${MINIMAL_SALE_OMITS}
 
 ${table}`;
 }
