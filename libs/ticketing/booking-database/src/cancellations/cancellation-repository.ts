@@ -9,8 +9,7 @@ import {
 } from './cancel-orders.ts';
 import { pruneInbox, recordRefunds } from './record-refunds.ts';
 
-/** Orders and events that the shop cancels, and the refunds of seats that have ended. */
-export class CancellationRepository extends repositoryOf({
+export const cancellationStatements = {
   cancelOrders,
   cancelEvent,
   cancelEventOfRefund,
@@ -19,4 +18,7 @@ export class CancellationRepository extends repositoryOf({
   readCancellation,
   recordRefunds,
   pruneInbox,
-}) {}
+};
+
+/** Orders and events that the shop cancels, and the refunds of seats that have ended. */
+export class CancellationRepository extends repositoryOf(cancellationStatements) {}

@@ -2,10 +2,12 @@ import { repositoryOf } from '../connection/repository-of.ts';
 import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './after-log-loss.ts';
 import { requestMissingRefunds } from './request-missing-refunds.ts';
 
-/** Repairs after the brokers have lost records. */
-export class LogLossRepository extends repositoryOf({
+export const logLossStatements = {
   findUnrecordedOrders,
   rejectLostOrders,
   requestMissingMails,
   requestMissingRefunds,
-}) {}
+};
+
+/** Repairs after the brokers have lost records. */
+export class LogLossRepository extends repositoryOf(logLossStatements) {}

@@ -1,4 +1,5 @@
 import { repositoryOf } from '../connection/repository-of.ts';
+import { formerOrderStatements } from '../deprecated.ts';
 import { applyReservationEvents } from './apply-reservation-events.ts';
 import { findRecorded, findRecordedOrders, readOrder, readOrderStates } from './read-order.ts';
 import { readOrderTimes } from './read-order-times.ts';
@@ -19,4 +20,5 @@ export class OrderRepository extends repositoryOf({
   readOrderTimes,
   recordOutcomes,
   findRecorded,
+  ...formerOrderStatements,
 }) {}
