@@ -109,9 +109,7 @@ export class Context implements AsyncDisposable {
   /** Writes to stdout without waiting. */
   readonly print = (text: string): void => void this.terminal.stdout.write(text);
 
-  note(line: string): void {
-    this.terminal.stderr.write(`${terminalLines(line)}\n`);
-  }
+  readonly note = (line: string): void => void this.terminal.stderr.write(`${terminalLines(line)}\n`);
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close({ timeoutMs: CLOSE_TIMEOUT_MS })));

@@ -52,12 +52,12 @@ export function addResetOffsets(parent: CommandUnknownOpts, context: Context): v
     validate(options);
     // The CSV library is loaded on demand, to keep the start of other commands short.
     const csv = await import('./offsets-csv.ts');
-    const note = (line: string): void => context.note(line);
     const { fromFile } = options;
-    const fileRows = fromFile === undefined ? null : csv.parseOffsetsCsv(readTextFile(fromFile), fromFile, note);
+    const fileRows =
+      fromFile === undefined ? null : csv.parseOffsetsCsv(readTextFile(fromFile), fromFile, context.note);
     const admin = await context.admin();
     const groupIds = await selectGroups(admin, args, options);
-    const fileOffsets = fileRows === null ? null : csv.offsetsByGroup(fileRows, groupIds, note);
+    const fileOffsets = fileRows === null ? null : csv.offsetsByGroup(fileRows, groupIds, context.note);
     const plans = new Map<string, TopicPartitionOffset[]>();
     for (const groupId of groupIds) {
       rejectActiveGroup(await findGroup(admin, groupId));

@@ -41,7 +41,7 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
   using _lock = lockFolder(dataDirectory);
   prepareFolder(dataDirectory, brokers, fresh === true);
 
-  if (options.console) await buildApps(signal, (line) => context.note(line));
+  if (options.console) await buildApps(signal, context.note);
   context.note(`Starting the cluster in ${dataDirectory} ...`);
   const nodes = combinedNodes(brokers);
   const ports = nodes.map((_, index) => (port === 0 ? null : port + index));
@@ -52,14 +52,14 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
     properties: { ...(options.console && { 'seatlog.http.records': 'true' }), ...Object.fromEntries(config) },
     signal,
   });
-  await upgradeOwnCluster(cluster.bootstrap, (line) => context.note(line));
+  await upgradeOwnCluster(cluster.bootstrap, context.note);
   await using client = createClient({ brokers: cluster.bootstrap });
   await client.admin().createTopics(topics, { ifNotExists: true, signal });
   await using console = options.console ? await startConsole(cluster, dataDirectory, signal) : undefined;
 
   const servers = console === undefined ? cluster.nodes : [...cluster.nodes, console];
   const processes = new Map(servers.map(({ name, process }) => [name, process]));
-  supervise({ processes }, signal, (line) => context.note(line));
+  supervise({ processes }, signal, context.note);
   await printCluster(context, cluster, console?.url);
   if (!signal.aborted) await once(signal, 'abort');
 }

@@ -44,11 +44,11 @@ const rootOf = ({ results }: OutputOptions): string | undefined =>
 export async function runLoad(context: Context, options: LoadOptions, args: readonly string[]): Promise<number> {
   const { data, build, target, check, shard } = options;
   const { signal, env } = context.terminal;
-  const plan = planLoad(options, args, (line) => context.note(line));
+  const plan = planLoad(options, args, context.note);
   // The other shards may still be buying, so only the merge can audit the stores.
   const shop: ShopAccess =
     target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
-  checkOpenFiles(plan, maxOpenFiles(), (line) => context.note(line));
+  checkOpenFiles(plan, maxOpenFiles(), context.note);
   checkJunitFile(options.junit);
   const access = { ...shop, judgesSeconds: options.json === true && shop.simulated !== undefined };
   if (target === undefined) checkMachineIsFree();

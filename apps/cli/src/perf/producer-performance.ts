@@ -79,7 +79,7 @@ async function measure(context: Context, producer: Producer, topic: string, opti
       : await filePayloads(payloadFile, {
           delimiter: options.payloadDelimiter || '\n',
           raw: options.raw ?? false,
-          note: (line) => context.note(line),
+          note: context.note,
         });
   const intervalMs = throughput > 0 ? 1000 / throughput : 0;
   // Kafka's tool counts from the actual send, so it omits the time by which a blocked producer falls behind.
