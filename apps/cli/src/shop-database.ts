@@ -24,16 +24,21 @@ const STATEMENT_TIMEOUT_MS = 120_000;
 /** SQLSTATE of a missing table and of a missing column. */
 const OLD_SCHEMA: readonly unknown[] = ['42P01', '42703'];
 
+/** Returns the demo in the folder `data`, else the running demo. */
+export function findDemo(data?: string): ReturnType<typeof findRunningDemo> {
+  return findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+}
+
 /** Returns the demo in the folder `data`, else DATABASE_URL, else the running demo. Throws a `CommandError`. */
 export function findShop(data?: string): Shop {
   const { databaseUrl } = externalServices();
   if (data === undefined && databaseUrl !== undefined) return { databaseUrl, shopUrl: null };
-  const { endpoints } = findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+  const { endpoints } = findDemo(data);
   return { databaseUrl: endpoints.databaseUrl, shopUrl: endpoints.bookingApiUrl };
 }
 
 export async function withDatabase<Result>(
-  { databaseUrl }: Shop,
+  { databaseUrl }: Pick<Shop, 'databaseUrl'>,
   work: (database: BookingDatabase) => Promise<Result>,
 ): Promise<Result> {
   await using database = openDatabase({

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import {
   checkExternalServices,
@@ -9,12 +8,12 @@ import {
 import { type AuditReport, auditShop, readJournal, rules } from '@seatlog/audit';
 import { formatMoney } from '@seatlog/booking';
 import { readEvents } from '@seatlog/booking-database';
-import { findRunningDemo, withoutGhostBuyers } from '@seatlog/demo';
+import { withoutGhostBuyers } from '@seatlog/demo';
 import { auditOutput } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
-import { withDatabase } from '../shop-database.ts';
+import { findDemo, withDatabase } from '../shop-database.ts';
 
 interface AuditOptions {
   readonly journal?: string;
@@ -41,16 +40,14 @@ export async function findEndpoints(
     context.note(`${doing} the servers in DATABASE_URL, REDIS_URL and BROKERS`);
     return endpoints;
   }
-  const demo = findRunningDemo(dataDirectory === undefined ? undefined : [resolve(dataDirectory)]);
+  const demo = findDemo(dataDirectory);
   context.note(`${doing} the demo in ${demo.dataDirectory}`);
   return demo.endpoints;
 }
 
 /** Returns the names of the performances by id. If they cannot be read, the report is printed without them. */
 async function readNames(databaseUrl: string): Promise<ReadonlyMap<string, string>> {
-  const reading = withDatabase({ databaseUrl, shopUrl: null }, (database) =>
-    readEvents(database, { includeOver: true }),
-  );
+  const reading = withDatabase({ databaseUrl }, (database) => readEvents(database, { includeOver: true }));
   const events = await reading.catch(() => []);
   return new Map(events.map((event) => [event.eventId, terminalText(performanceName(event))]));
 }

@@ -1,14 +1,12 @@
-import { resolve } from 'node:path';
 import { emailSchema, orderNumberOf } from '@seatlog/booking';
 import { type BookingDatabase, ContactRepository, TicketRepository } from '@seatlog/booking-database';
-import { findRunningDemo } from '@seatlog/demo';
 import { CommandError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
 import { table } from '../table.ts';
-import { withDatabase } from '../shop-database.ts';
+import { findDemo, withDatabase } from '../shop-database.ts';
 
 const REDIS_TIMEOUT_MS = 10_000;
 const ORDER = /^#?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{8})$/i;
@@ -21,9 +19,7 @@ export async function eraseBuyer(context: Context, buyer: string, isDryRun: bool
   const redis = await connectRedis({ url: redisUrl, clientName: 'seatlog-cli', commandTimeoutMs: REDIS_TIMEOUT_MS });
   try {
     const pending = new PendingContacts(redis);
-    const lines = await withDatabase({ databaseUrl, shopUrl: null }, (database) =>
-      erase(database, pending, wanted, isDryRun),
-    );
+    const lines = await withDatabase({ databaseUrl }, (database) => erase(database, pending, wanted, isDryRun));
     await context.write(`${lines.join('\n')}\n`);
   } finally {
     redis.disconnect();
@@ -62,8 +58,7 @@ async function erase(
 
 function servers({ terminal }: Context, data?: string): { readonly databaseUrl: string; readonly redisUrl: string } {
   const { databaseUrl, redisUrl } = externalServices(terminal.env);
-  if (data !== undefined) return findRunningDemo([resolve(data)]).endpoints;
-  if (databaseUrl === undefined && redisUrl === undefined) return findRunningDemo().endpoints;
+  if (data !== undefined || (databaseUrl === undefined && redisUrl === undefined)) return findDemo(data).endpoints;
   if (databaseUrl !== undefined && redisUrl !== undefined) return { databaseUrl, redisUrl };
   throw new CommandError('Set both DATABASE_URL and REDIS_URL, because the contacts of new orders are in Redis.');
 }

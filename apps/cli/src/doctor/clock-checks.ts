@@ -52,7 +52,7 @@ export function compareClocks(servers: readonly MeasuredClock[]): Finding[] {
 }
 
 function measureDatabase(databaseUrl: string): Promise<MeasuredClock[]> {
-  return withDatabase({ databaseUrl, shopUrl: null }, async (database) => {
+  return withDatabase({ databaseUrl }, async (database) => {
     const work = new StuckWorkRepository(database);
     const reports = await work.readWrongClocks();
     return [

@@ -125,7 +125,7 @@ async function checkDatabase(settings: Settings): Promise<Finding[]> {
   if (databaseUrl === undefined) return [failed('DATABASE_URL is not set', 'set it as for the booking API')];
   const events: PublicEvent[] = [];
   const finding = await attempt('PostgreSQL', 'check DATABASE_URL, and run provision', () =>
-    withDatabase({ databaseUrl, shopUrl: null }, async (database) => {
+    withDatabase({ databaseUrl }, async (database) => {
       for (const { event, hall } of await readPackedHalls(database, await readEvents(database))) {
         events.push({ ...event, isFree: hall.prices.isFree });
       }

@@ -23,7 +23,7 @@ export async function checkWork(context: Context, isClusterHealthy: boolean): Pr
     findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl;
   if (databaseUrl === undefined) return [];
   let isReplaying = false;
-  const findings = await withDatabase({ databaseUrl, shopUrl: null }, async (database) => {
+  const findings = await withDatabase({ databaseUrl }, async (database) => {
     const replay = await findReplay(database);
     isReplaying = replay.length > 0;
     return [

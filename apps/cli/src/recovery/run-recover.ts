@@ -50,7 +50,7 @@ export async function runRecover(
   const workers = workersOf(options.workerGroup);
   const consumers = databaseConsumers.map((consumer) => (consumer.name === workers.name ? workers : consumer));
   const say: Say = (...lines) => context.write(lines.map((line) => `${line}\n`).join(''));
-  const isRecoverable = await withDatabase({ databaseUrl, shopUrl: null }, (database) => {
+  const isRecoverable = await withDatabase({ databaseUrl }, (database) => {
     const stores = { database, client, seatLock, consumers };
     return recoverShop(stores, options, reportOn(context, say, stores, options), context.terminal.signal);
   });

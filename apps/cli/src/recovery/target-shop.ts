@@ -1,12 +1,12 @@
 /** The shop that a backup is taken of or restored into: its servers, and the secrets with which it checks tickets. */
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fingerprintOf, MIN_TOKEN_SECRET_LENGTH } from '@seatlog/booking';
-import { findRunningDemo } from '@seatlog/demo';
 import { bareValue } from '@seatlog/runtime';
 import { field } from '@seatlog/service';
 import { type ExternalServices, externalServices } from '@seatlog/ticketing-stack';
 import type { Context, Terminal } from '../context.ts';
+import { findDemo } from '../shop-database.ts';
 import { OperationError } from '../failures.ts';
 
 export interface TargetShop extends ExternalServices {
@@ -19,7 +19,7 @@ export interface TargetShop extends ExternalServices {
 export function findTargetShop({ terminal }: Context, data?: string): TargetShop {
   const { databaseUrl, ...others } = externalServices(terminal.env);
   if (data === undefined && databaseUrl !== undefined) return { databaseUrl, ...others };
-  const { endpoints, dataDirectory } = findRunningDemo(data === undefined ? undefined : [resolve(data)]);
+  const { endpoints, dataDirectory } = findDemo(data);
   return { ...endpoints, dataDirectory };
 }
 
