@@ -2,14 +2,19 @@ import { createInterface } from 'node:readline';
 import type { Context } from './context.ts';
 import { OperationError } from './failures.ts';
 
-/** Asks on the terminal, and throws unless the answer is yes. */
-export async function confirm({ terminal: { stdin, stderr } }: Context, question: string): Promise<void> {
+/** Asks on the terminal, and throws unless the answer is yes. `refusal` is the message of that error. */
+export async function confirm(context: Context, question: string, refusal = 'nothing was changed'): Promise<void> {
+  const answer = await ask(context, `${question} [y/N] `);
+  if (!/^y(es)?$/i.test(answer)) throw new OperationError(refusal, 'answer yes, or add --yes');
+}
+
+export async function ask({ terminal: { stdin, stderr } }: Context, prompt: string): Promise<string> {
   const terminal = createInterface({ input: stdin, output: stderr });
   const answer = await new Promise<string>((resolve) => {
     // Ctrl-C and the end of the input close the terminal without an answer.
     terminal.once('close', () => resolve(''));
-    terminal.question(`${question} [y/N] `, resolve);
+    terminal.question(prompt, resolve);
   });
   terminal.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new OperationError('nothing was changed', 'answer yes, or add --yes');
+  return answer.trim();
 }

@@ -1,5 +1,4 @@
 /** `seatlog events cancel` (P15). Fulfilment does the work, so the command can be interrupted and repeated. */
-import { createInterface } from 'node:readline/promises';
 import { formatMoney } from '@seatlog/booking';
 import {
   type CancellationProgress,
@@ -10,6 +9,7 @@ import {
 import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
+import { ask } from '../confirm.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { findShop, requireEvent, withDatabase } from '../shop-database.ts';
 
@@ -76,12 +76,11 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
   });
 }
 
-async function confirm({ terminal: { stdin, stderr } }: Context, eventId: string): Promise<void> {
-  if (stdin.isTTY !== true) throw new UsageError('nothing was cancelled, because this cannot be undone', 'add --yes');
-  const terminal = createInterface({ input: stdin, output: stderr });
-  const answer = await terminal.question(`This cannot be undone. To confirm, type ${eventId}: `).catch(() => '');
-  terminal.close();
-  if (answer.trim() !== eventId) throw new OperationError('nothing was cancelled', `type ${eventId} to confirm`);
+async function confirm(context: Context, eventId: string): Promise<void> {
+  if (context.terminal.stdin.isTTY !== true)
+    throw new UsageError('nothing was cancelled, because this cannot be undone', 'add --yes');
+  const answer = await ask(context, `This cannot be undone. To confirm, type ${eventId}: `);
+  if (answer !== eventId) throw new OperationError('nothing was cancelled', `type ${eventId} to confirm`);
 }
 
 /** Shows a bar on a terminal, and else a line for every tenth of the orders. */

@@ -1,10 +1,10 @@
-import { createInterface } from 'node:readline/promises';
 import { LocalStackError } from '@seatlog/local-stack';
 import { type PlanFacts, type RestoreDialogue, type RestoreOptions, restoreShop } from '@seatlog/recovery/operations';
 import { terminalLines } from '@seatlog/runtime';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
-import { OperationError, UsageError } from '../failures.ts';
+import { confirm } from '../confirm.ts';
+import { UsageError } from '../failures.ts';
 import { describeHarm, describePlan, summarize } from './plan-text.ts';
 import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
 
@@ -52,18 +52,14 @@ function dialogueOn(context: Context): RestoreDialogue {
   return {
     showPlan: (facts, names) => context.write(terminalLines(describePlan(facts, names))),
     showHarm: (harm, isAccepted) => context.write(terminalLines(describeHarm(harm, isAccepted))),
-    confirm: () => confirm(context),
+    async confirm() {
+      if (context.terminal.stdin.isTTY !== true)
+        throw new UsageError('nothing was restored, because nobody can confirm it', 'add --yes');
+      await confirm(context, 'Restore it?', 'nothing was restored');
+    },
     async showRestored(backup, isMigrated, undoFile) {
       await context.write(`Restored ${summarize(backup)}${isMigrated ? ', and migrated them' : ''}.\n`);
       if (undoFile !== null) await context.write(`To undo this, restore ${undoFile}\n`);
     },
   };
-}
-
-async function confirm({ terminal: { stdin, stderr } }: Context): Promise<void> {
-  if (stdin.isTTY !== true) throw new UsageError('nothing was restored, because nobody can confirm it', 'add --yes');
-  const terminal = createInterface({ input: stdin, output: stderr });
-  const answer = await terminal.question('Restore it? [y/N] ').catch(() => '');
-  terminal.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new OperationError('nothing was restored', 'answer yes, or add --yes');
 }
