@@ -5,6 +5,7 @@ import { externalServices } from '@seatlog/ticketing-stack';
 import { connectRedis, PendingContacts } from '@seatlog/seat-lock';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { table } from '../table.ts';
 import { findDemo, withDatabase } from '../shop-database.ts';
 
@@ -51,7 +52,7 @@ async function erase(
     const { event, name = null, email = null } = orders.find((each) => each.orderId === orderId) ?? {};
     return [orderNumberOf(orderId), event ? performanceName(event) : '(not recorded)', name, email];
   });
-  const count = `${orderIds.length} ${orderIds.length === 1 ? 'order' : 'orders'}`;
+  const count = counted(orderIds.length, 'order');
   const summary = `${isDryRun ? 'Would erase' : 'Erased'} the name, the address and the mails of ${count}.`;
   return [...table({ ORDER: 0, EVENT: 0, NAME: 0, EMAIL: 0 }, rows), summary];
 }

@@ -1,6 +1,7 @@
 import { type DeadLetter, DeadLetterRepository, openDatabase } from '@seatlog/booking-database';
 import { CommandError, terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { UsageError } from '../failures.ts';
 import { confirm } from '../confirm.ts';
 import { findShop, withDatabase } from '../shop-database.ts';
@@ -35,7 +36,7 @@ export async function runDeadLetters(
     write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
     const others = count - decisions.length - undecodable.length;
     const outcome = action === 'replay' ? 'published again' : 'discarded';
-    if (others > 0) write(`  ${others} ${others === 1 ? 'record' : 'records'} outside reservation-events ${outcome}\n`);
+    if (others > 0) write(`  ${counted(others, 'record')} outside reservation-events ${outcome}\n`);
     for (const letter of undecodable) {
       write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
     }
@@ -57,7 +58,7 @@ export function discardForeign(context: Context, options: DiscardOptions): Promi
     const deadLetters = new DeadLetterRepository(database);
     const { topics, kept, lastId } = await deadLetters.planForeignRecords(options.topic);
     for (const { topic, count, example } of topics)
-      await context.write(`${topic}: ${foreignRecords(count)}, such as "${terminalText(example)}"\n`);
+      await context.write(`${topic}: ${counted(count, 'foreign record')}, such as "${terminalText(example)}"\n`);
     if (kept > 0) await context.write(`${kept} other dead ${kept === 1 ? 'letter stays' : 'letters stay'} parked.\n`);
     if (topics.length === 0) return context.write('No foreign records are parked.\n');
     if (options.dryRun) return context.write('Dry run: nothing has changed.\n');
@@ -66,12 +67,8 @@ export function discardForeign(context: Context, options: DiscardOptions): Promi
       await confirm(context, 'The shop will never process the foreign records. Discard them?');
     }
     const count = await deadLetters.discardForeignRecords({ topic: options.topic, lastId, now: Date.now() });
-    await context.write(`Discarded ${foreignRecords(count)}.\n`);
+    await context.write(`Discarded ${counted(count, 'foreign record')}.\n`);
   });
-}
-
-function foreignRecords(count: number): string {
-  return `${count} foreign ${count === 1 ? 'record' : 'records'}`;
 }
 
 function describe({ key, topic, partition, offset, parkedAt, code, message, event }: DeadLetter): string {

@@ -9,6 +9,7 @@ import {
 import { errorMessage, retry, systemSleep, terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { ask } from '../confirm.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { findShop, requireEvent, withDatabase } from '../shop-database.ts';
@@ -45,7 +46,7 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
     let progress = await cancellations.readCancellation(eventId);
     let cancelled = (event.cancelledAt ?? null) !== null;
     const name = terminalText(performanceName(event));
-    const plan = `Cancelling ${name} stops its sale, invalidates ${count(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${count(progress.orders, 'order')}.`;
+    const plan = `Cancelling ${name} stops its sale, invalidates ${counted(progress.seats, 'ticket')}, and returns ${money(progress.amount)} to the buyers of ${counted(progress.orders, 'order')}.`;
     if (options.dryRun !== true) {
       if (!cancelled) {
         context.note(plan);
@@ -59,7 +60,7 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
     const output: EventsCancelOutput = { eventId, currency, cancelled, ...progress };
     const lines = cancelled
       ? [
-          `${name} is cancelled: ${doneOrders} of ${count(orders, 'order')} refunded, ${money(doneAmount)} of ${money(amount)}`,
+          `${name} is cancelled: ${doneOrders} of ${counted(orders, 'order')} refunded, ${money(doneAmount)} of ${money(amount)}`,
         ]
       : [plan, 'Dry run: nothing has changed.'];
     if (progress.boxOfficeAmount > 0)
@@ -69,7 +70,7 @@ export function cancelEvent(context: Context, eventId: string, options: CancelOp
       for (const { orderId, reference, reason } of stuckPayments.filter(({ problem }) => problem === 'refund-failed')) {
         lines.push(terminalText(`✗ order ${orderId}, payment ${reference}: ${reason}`));
       }
-      lines.push(`${count(failedOrders, 'refund')} failed. Retry in the console, at /sale?event=${eventId}`);
+      lines.push(`${counted(failedOrders, 'refund')} failed. Retry in the console, at /sale?event=${eventId}`);
       context.exitCode = 1;
     }
     await context.write(`${options.json ? JSON.stringify(output) : lines.join('\n')}\n`);
@@ -113,8 +114,4 @@ async function follow(context: Context, read: () => Promise<CancellationProgress
     }
     await systemSleep(POLL_MS, signal);
   }
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }

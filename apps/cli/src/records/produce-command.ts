@@ -6,6 +6,7 @@ import { checkInputFile } from '@seatlog/runtime';
 import { bytes, exactKeyValue, integer, isEnabled, knownProperties, requiredNames, unescaped } from '../arguments.ts';
 import { producerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { UsageError } from '../failures.ts';
 import { selectPartitions } from '../partitions.ts';
 import { inputLines } from './input-lines.ts';
@@ -77,7 +78,7 @@ export function addProduceCommand(program: CommandUnknownOpts, context: Context)
       );
     } finally {
       await producer.flush();
-      if (!options.quiet) context.note(`Produced ${records} ${records === 1 ? 'record' : 'records'} to ${topic}.`);
+      if (!options.quiet) context.note(`Produced ${counted(records, 'record')} to ${topic}.`);
     }
     failure.signal.throwIfAborted();
     context.terminal.signal.throwIfAborted();
@@ -119,7 +120,7 @@ async function sendInput(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  if (blankLines > 0) note(`Skipped ${blankLines} blank ${blankLines === 1 ? 'line' : 'lines'}.`);
+  if (blankLines > 0) note(`Skipped ${counted(blankLines, 'blank line')}.`);
 }
 
 function lineFormat({ key, keySeparator, tombstones, readerProperty = [], property = [] }: ProduceOptions): LineFormat {

@@ -12,6 +12,7 @@ import {
   shopObjects,
   tablesAmong,
 } from '@seatlog/recovery/operations';
+import { counted } from '../counted.ts';
 
 const MAX_LISTED = 10;
 
@@ -103,10 +104,6 @@ function lesserLosses({ backup, present, replay: { admissions: changes } }: Plan
 
 function countOrders(reservations: readonly { readonly orderId: string }[]): string {
   return counted(new Set(reservations.map(({ orderId }) => orderId)).size, 'order');
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export function abridged(items: readonly string[]): readonly string[] {
