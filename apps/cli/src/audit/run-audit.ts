@@ -83,17 +83,14 @@ function formatViolations(violations: AuditReport['violations']): string[] {
 
 export async function runAudit(context: Context, values: AuditOptions): Promise<number> {
   const journal = values.journal === undefined ? null : readJournal(values.journal);
-  return auditEndpoints(context, await findEndpoints(context, values.data, 'Auditing'), { ...values, journal });
+  return auditEndpoints(context, await findEndpoints(context, values.data, 'Auditing'), values, journal);
 }
 
 export async function auditEndpoints(
   context: Context,
   endpoints: ServiceEndpoints | StackEndpoints,
-  {
-    journal = null,
-    json,
-    event,
-  }: Omit<AuditOptions, 'journal'> & { readonly journal?: ReturnType<typeof readJournal> | null },
+  { json, event }: Pick<AuditOptions, 'json' | 'event'> = {},
+  journal: ReturnType<typeof readJournal> | null = null,
 ): Promise<number> {
   const options = { journal, eventId: event, timeoutMs: IDLE_TIMEOUT_MS };
   // By default, V8 lets the heap grow to four times the live data, so it would keep the facts of audited events.

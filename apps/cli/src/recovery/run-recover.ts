@@ -56,7 +56,7 @@ export async function runRecover(
   });
   if (!isRecoverable) return 1;
   if (options.dryRun === true) return say('Dry run: nothing has changed, and nothing was audited.').then(() => 0);
-  const exitCode = await auditEndpoints(context, endpoints, {});
+  const exitCode = await auditEndpoints(context, endpoints);
   if (exitCode === 0) await say('All stores are up to date.');
   return exitCode;
 }
