@@ -114,33 +114,29 @@ export function createProgram({ stdout, stderr }: Terminal) {
 
 /** The commands of the lab are optional, because their options and help need large modules. */
 export async function addCommands(program: CommandUnknownOpts, context: Context, withLab: boolean): Promise<void> {
-  for (const add of [
-    addDemoCommand,
-    addEventsCommand,
-    addLoadCommand,
-    addAuditCommand,
-    addBackupCommands,
-    addRecoverCommand,
-    addLogsCommand,
-    addDeadLettersCommand,
-    addBuyersCommand,
-    addUpCommand,
-    addTopicsCommand,
-    addProduceCommand,
-    addConsumeCommand,
-    addGroupsCommand,
-    addConfigsCommand,
-    addAclsCommand,
-    addFeaturesCommand,
-    addLogDirsCommand,
-    addDumpLogCommand,
-    addPerfCommand,
-    addPlanCommand,
-    addDoctorCommand,
-    addCompletionCommand,
-  ]) {
-    add(program, context);
-  }
+  addDemoCommand(program, context);
+  addEventsCommand(program, context);
+  addLoadCommand(program, context);
+  addAuditCommand(program, context);
+  addBackupCommands(program, context);
+  addRecoverCommand(program, context);
+  addLogsCommand(program, context);
+  addDeadLettersCommand(program, context);
+  addBuyersCommand(program, context);
+  addUpCommand(program, context);
+  addTopicsCommand(program, context);
+  addProduceCommand(program, context);
+  addConsumeCommand(program, context);
+  addGroupsCommand(program, context);
+  addConfigsCommand(program, context);
+  addAclsCommand(program, context);
+  addFeaturesCommand(program, context);
+  addLogDirsCommand(program, context);
+  addDumpLogCommand(program, context);
+  addPerfCommand(program, context);
+  addPlanCommand(program, context);
+  addDoctorCommand(program, context);
+  addCompletionCommand(program, context);
   const lab = program.command('lab').description('compare settings and faults on a temporary cluster');
   if (withLab) (await import('./lab/lab-command.ts')).addLabCommands(lab, context);
   for (const command of program.commands.filter((one) => STANDALONE.has(one.name()))) {

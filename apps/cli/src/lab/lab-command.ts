@@ -21,17 +21,13 @@ export function addLabCommands(lab: CommandUnknownOpts, context: Context): void 
   lab
     .addHelpText('after', () => `${EXAMPLES}\n${runList('Latest runs', listRuns().slice(0, LATEST_RUNS))}`.trimEnd())
     .hook('preAction', () => void (context.failureCode = 2));
-  for (const add of [
-    addRunCommands,
-    addListCommand,
-    addReportCommands,
-    addFitCommand,
-    addScenarioCommand,
-    addDrillCommand,
-    addServeCommand,
-  ]) {
-    add(lab, context);
-  }
+  addRunCommands(lab, context);
+  addListCommand(lab, context);
+  addReportCommands(lab, context);
+  addFitCommand(lab, context);
+  addScenarioCommand(lab, context);
+  addDrillCommand(lab, context);
+  addServeCommand(lab, context);
 }
 
 function addListCommand(lab: CommandUnknownOpts, context: Context): void {
