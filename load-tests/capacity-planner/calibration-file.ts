@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { versionProblem } from '@seatlog/booking';
 import { InputError, parseJson, readTextFile } from '@seatlog/runtime';
 import { z } from 'zod';
-import { byRole, type Calibration, calibrationSchema, capacityOf, type Cost } from './calibration.ts';
+import { type Calibration, calibrationSchema, capacityOf, type Cost, costBy } from './calibration.ts';
 
 const VERSION = 1;
 /** Includes the entry in the ledger of payments. */
@@ -44,10 +44,6 @@ function withEstimates({ queueFactor, ...stored }: Unversioned): Calibration {
   const warning = `It has no ${missing.join(', ')}, so the waiting room is only estimated. Replace it with --calibrate.`;
   const warnings = missing.length === 0 ? stored.warnings : [...stored.warnings, warning];
   return { ...stored, arrivalCpuMs, pollCpuMs, queueLatencies, warnings };
-}
-
-function costBy(msOf: (process: keyof Cost) => number): Cost {
-  return { ...byRole(msOf), generator: msOf('generator') };
 }
 
 /** A session is charged like a rejected request, and a place like an order with one record. */

@@ -50,6 +50,10 @@ export function byRole<T>(valueOf: (role: Role) => T): Record<Role, T> {
   return Object.fromEntries(roles.map((role) => [role, valueOf(role)])) as Record<Role, T>;
 }
 
+export function costBy(msOf: (process: keyof Cost) => number): Cost {
+  return { ...byRole(msOf), generator: msOf('generator') };
+}
+
 export function byQuantile(msOf: (name: Quantile) => number): Step['latencyMs'] {
   return { p50: msOf('p50'), p95: msOf('p95'), p99: msOf('p99'), max: msOf('max') };
 }
@@ -89,16 +93,14 @@ export function toCost(attempts: readonly Attempt[], per: 'acked' | 'started'): 
     const processes = Object.entries(cpuMsPerThousand).filter(([name]) => name.startsWith(prefix));
     return (sum(processes.map(([, ms]) => ms)) * counts.acked) / 1000 / counts[per];
   };
-  const costOf = (prefix: string): number => median(attempts.map((attempt) => costIn(attempt, prefix)));
-  return { ...byRole(costOf), generator: costOf('generator') };
+  return costBy((process) => median(attempts.map((attempt) => costIn(attempt, process))));
 }
 
 /** Returns the median cost of a poll. Each buyer of these attempts also requests a seat that is taken. */
 export function toPollCost(attempts: readonly Attempt[], lockCost: Cost): Cost {
   const ofBuyer = toCost(attempts, 'started');
   const polls = median(attempts.map(({ figures, counts }) => Number(figures['queuePolls']) / counts.started));
-  const costOf = (process: keyof Cost): number => Math.max(0, ofBuyer[process] - lockCost[process]) / polls;
-  return { ...byRole(costOf), generator: costOf('generator') };
+  return costBy((process) => Math.max(0, ofBuyer[process] - lockCost[process]) / polls);
 }
 
 export function probeMsOf(attempts: readonly Attempt[]): number {

@@ -4,7 +4,7 @@ import { sum } from '../engine/statistics/sum.ts';
 import { byRole, type Calibration, type Role, roles } from './calibration.ts';
 import { forecastSale } from './forecast.ts';
 import { maxPaymentsPerSecond, type Sale } from './sale.ts';
-import { simulateSale } from './simulate-sale.ts';
+import { type Second, simulateSale } from './simulate-sale.ts';
 import { dedicatedSystem, type Processes, REPLICAS, type System } from './system.ts';
 
 /** Latencies rise steeply above it. */
@@ -68,19 +68,20 @@ function sizeProcesses(sale: Sale, calibration: Calibration): Processes {
 }
 
 /** Simulates a system without limits, because retries would exaggerate the demand. */
-function peakUtilization(sale: Sale, system: System): Record<Role, number> {
+function simulateWithoutLimits(sale: Sale, system: System): readonly Second[] {
   const idle = byRole(() => 0);
-  const loads = simulateSale(sale, { ...system, utilization: () => idle }).map(({ demand }) =>
-    system.utilization(demand),
-  );
+  return simulateSale(sale, { ...system, utilization: () => idle });
+}
+
+function peakUtilization(sale: Sale, system: System): Record<Role, number> {
+  const loads = simulateWithoutLimits(sale, system).map(({ demand }) => system.utilization(demand));
   return byRole((role) => loads.reduce((max, load) => Math.max(max, load[role]), 0));
 }
 
 /** Returns the number of buyers from which they would pay faster than the provider allows, or null if it is higher. */
 function findProviderLimit(sale: Sale, system: System): { readonly cause: 'provider'; readonly buyers: number } | null {
-  const idle = byRole(() => 0);
   const exceeds = (buyers: number): boolean =>
-    simulateSale({ ...sale, buyers, providerLimit: 0 }, { ...system, utilization: () => idle }).some(
+    simulateWithoutLimits({ ...sale, buyers, providerLimit: 0 }, system).some(
       ({ payers }) => payers > maxPaymentsPerSecond(sale),
     );
   if (sale.providerLimit === 0 || !exceeds(sale.buyers)) return null;
