@@ -26,6 +26,7 @@ import { paceChart } from './pace-chart.ts';
 import { legend, lines, panels, plot, type Point } from './plot.ts';
 import { dateTable, fanStepTable } from './rehearsal-answer.ts';
 import { stageSection } from './stage-charts.ts';
+import type { Table } from './tables.ts';
 import { turnSection } from './turn-charts.ts';
 
 const MIN_AXIS_END = 10;
@@ -45,13 +46,7 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
   );
   if (attempt.rehearsal !== undefined) {
     const guide = 'p99 is the time within which 99 of 100 fans finished a step, including their retries.';
-    const steps = section(
-      { title: 'The steps of a fan', guide },
-      htmlTable(
-        'Steps',
-        fanStepTable(attempt).map((row) => row.map(unbrokenUnits)),
-      ),
-    );
+    const steps = section({ title: 'The steps of a fan', guide }, tableWithUnits('Steps', fanStepTable(attempt)));
     const dates =
       attempt.rehearsal.dates &&
       section(
@@ -59,14 +54,16 @@ export function loadSummary(load: LoadPlan, settings: Settings, attempt: Attempt
           title: 'The dates',
           guide: 'The first date is the most popular. A fan whose date is sold out does not try another one.',
         },
-        html`<div class="wide">${htmlTable(
-          'Dates',
-          dateTable(attempt).map((row) => row.map(unbrokenUnits)),
-        )}</div>`,
+        html`<div class="wide">${tableWithUnits('Dates', dateTable(attempt))}</div>`,
       );
     return html`<div class="facts">${facts}</div><div class="panels halves">${fanChart(attempt)}${steps}</div>${dates && html`<div class="dates">${dates}</div>`}<dl class="findings">${findings}</dl>`;
   }
   return html`${attempt.stages?.[0] && stageSection(attempt.stages)}<div class="facts">${facts}</div><dl class="findings">${findings}</dl>`;
+}
+
+function tableWithUnits(label: string, table: Table): Markup {
+  const rows = table.map((row) => row.map(unbrokenUnits));
+  return htmlTable(label, rows);
 }
 
 export function loadSections(load: LoadPlan, summary: RunSummary, attempt: Attempt): Content {
