@@ -9,14 +9,17 @@ import {
   SLOW_STATEMENT,
 } from '@seatlog/booking-database';
 import { findRunningDemo } from '@seatlog/demo';
-import { externalServices } from '@seatlog/ticketing-stack';
+import { externalServices, type ExternalServices } from '@seatlog/ticketing-stack';
 import { CommandError, errorMessage, quoted } from '@seatlog/runtime';
+import type { Context } from './context.ts';
 import { OperationError } from './failures.ts';
 
-export interface Shop {
+export interface Shop extends ExternalServices {
   readonly databaseUrl: string;
-  /** null unless it is a demo. */
-  readonly shopUrl: string | null;
+  /** Set if it is a demo. */
+  readonly dataDirectory?: string;
+  /** Set if it is a demo that is running. */
+  readonly bookingApiUrl?: string;
 }
 
 /** Writing the seats of a stadium takes much longer than the statements of a sale. */
@@ -29,16 +32,16 @@ export function findDemo(data?: string): ReturnType<typeof findRunningDemo> {
   return findRunningDemo(data === undefined ? undefined : [resolve(data)]);
 }
 
-/** Returns the demo in the folder `data`, else DATABASE_URL, else the running demo. Throws a `CommandError`. */
-export function findShop(data?: string): Shop {
-  const { databaseUrl } = externalServices();
-  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, shopUrl: null };
-  const { endpoints } = findDemo(data);
-  return { databaseUrl: endpoints.databaseUrl, shopUrl: endpoints.bookingApiUrl };
+/** Returns the demo in the folder `data`, else the servers in the variables, else the running demo. Throws a `CommandError`. */
+export function findShop({ terminal }: Context, data?: string): Shop {
+  const { databaseUrl, ...others } = externalServices(terminal.env);
+  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, ...others };
+  const { endpoints, dataDirectory } = findDemo(data);
+  return { ...endpoints, dataDirectory };
 }
 
 export async function withDatabase<Result>(
-  { databaseUrl }: Pick<Shop, 'databaseUrl'>,
+  { databaseUrl }: Shop,
   work: (database: BookingDatabase) => Promise<Result>,
 ): Promise<Result> {
   await using database = openDatabase({

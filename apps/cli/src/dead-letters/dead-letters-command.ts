@@ -8,7 +8,7 @@ export function addDeadLettersCommand(program: CommandUnknownOpts, context: Cont
   const run = async (action: 'list' | 'replay' | 'discard', keys: readonly string[], topic?: string): Promise<void> => {
     context.failureCode = 2;
     const { runDeadLetters } = await import('./run-dead-letters.ts');
-    await abortable(runDeadLetters(context.print, action, keys, topic), context.terminal.signal);
+    await abortable(runDeadLetters(context, action, keys, topic), context.terminal.signal);
   };
   const command = program
     .command('dead-letters')

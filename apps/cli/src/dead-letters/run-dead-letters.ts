@@ -13,32 +13,33 @@ interface DiscardOptions {
 }
 
 export async function runDeadLetters(
-  write: (text: string) => void,
+  context: Context,
   action: 'list' | 'replay' | 'discard',
   keys: readonly string[],
   topic?: string,
 ): Promise<void> {
-  await using database = openDatabase({ url: findShop().databaseUrl, applicationName: 'seatlog-dead-letters' });
+  const { databaseUrl } = findShop(context);
+  await using database = openDatabase({ url: databaseUrl, applicationName: 'seatlog-dead-letters' });
   const deadLetters = new DeadLetterRepository(database);
   if (action === 'list') {
     let isEmpty = true;
     for await (const page of deadLetters.readDeadLetterPages({ topic })) {
       isEmpty = false;
-      write(page.map(describe).join(''));
+      context.print(page.map(describe).join(''));
     }
-    if (isEmpty) write('No dead letters\n');
+    if (isEmpty) context.print('No dead letters\n');
     return;
   }
   for (const name of new Set(keys)) {
     const key = await findKey(deadLetters, name, topic);
     const options = { action, topic, now: Date.now() };
     const { count, decisions, undecodable } = await deadLetters.resolveDeadLetters(key, options);
-    write(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
+    context.print(`${terminalText(name)}: ${decisions.map(({ type }) => type).join(', ') || 'no orders'}\n`);
     const others = count - decisions.length - undecodable.length;
     const outcome = action === 'replay' ? 'published again' : 'discarded';
-    if (others > 0) write(`  ${counted(others, 'record')} outside reservation-events ${outcome}\n`);
+    if (others > 0) context.print(`  ${counted(others, 'record')} outside reservation-events ${outcome}\n`);
     for (const letter of undecodable) {
-      write(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
+      context.print(`No order found for this record. Check whether its payment must be refunded:\n${describe(letter)}`);
     }
   }
 }
@@ -54,7 +55,7 @@ async function findKey(deadLetters: DeadLetterRepository, name: string, topic?: 
 }
 
 export function discardForeign(context: Context, options: DiscardOptions): Promise<void> {
-  return withDatabase(findShop(), async (database) => {
+  return withDatabase(findShop(context), async (database) => {
     const deadLetters = new DeadLetterRepository(database);
     const { topics, kept, lastId } = await deadLetters.planForeignRecords(options.topic);
     for (const { topic, count, example } of topics)

@@ -37,7 +37,7 @@ interface EventsCancelOutput extends CancellationProgress {
  * event takes minutes. Exits with 1 if a refund has failed, and does not wait for disputes.
  */
 export function cancelEvent(context: Context, eventId: string, options: CancelOptions): Promise<void> {
-  return withDatabase(findShop(options.data), async (database) => {
+  return withDatabase(findShop(context, options.data), async (database) => {
     const cancellations = new CancellationRepository(database);
     const payments = new PaymentRepository(database);
     const event = await requireEvent(database, eventId);

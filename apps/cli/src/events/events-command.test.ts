@@ -3,15 +3,13 @@ import { join } from 'node:path';
 import { ContactRepository, MailRepository, readEvent } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { folderOfTest } from '@seatlog/local-stack/testing';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
 const DAY_MS = 86_400_000;
 
 it('E19: says how many buyers a move writes to, asks only a terminal, and reopens the refunds', async () => {
   await using stored = await databaseFixture();
-  vi.stubEnv('DATABASE_URL', stored.url);
-  onTestFinished(() => void vi.unstubAllEnvs());
   const folder = folderOfTest();
   const apply = (changes: object, flags: readonly string[] = [], answer?: string) => {
     const settings = {
@@ -23,7 +21,7 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
     };
     const sections = [{ name: 'A', rows: 1, seats: 2, price: 45 }];
     writeFileSync(join(folder, 'jazz.yaml'), JSON.stringify({ ...settings, sections, ...changes }));
-    const options = { input: answer ?? '', isTerminal: answer !== undefined };
+    const options = { input: answer ?? '', isTerminal: answer !== undefined, env: { DATABASE_URL: stored.url } };
     return runSeatlog(['events', 'apply', folder, ...flags], options);
   };
   const on = (month: number) => ({ startsAt: `2999-0${month}-01 20:00` });

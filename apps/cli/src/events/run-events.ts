@@ -101,7 +101,7 @@ export async function applyFiles(
   const events = readFiles(context, files);
   const names = new Map(events.map(({ details }) => [details.eventId, performanceName(details)]));
   const nameOf = (eventId: string): string => names.get(eventId) ?? eventId;
-  const shop = dryRun && options.data === undefined ? findShopIfAny(context) : findShop(options.data);
+  const shop = dryRun && options.data === undefined ? findShopIfAny(context) : findShop(context, options.data);
   let isStoring = false;
   let waits = 0;
   const onProgress = ({ type, eventId }: ApplyProgress): void => {
@@ -126,7 +126,7 @@ export async function applyFiles(
   const lines = results.flatMap(({ eventId, outcome, seats, changes, notes }) => {
     const isStored = isStoring || (!dryRun && refused.length === 0);
     const verb = isStored || outcome === 'unchanged' || outcome === 'refused' ? outcome : `would be ${outcome}`;
-    const link = isStored && shop?.shopUrl ? [`${shop.shopUrl}/hall/${eventId}`] : [];
+    const link = isStored && shop?.bookingApiUrl ? [`${shop.bookingApiUrl}/hall/${eventId}`] : [];
     // The changes of a new event include its name and its start.
     const name = outcome === 'created' ? [] : [nameOf(eventId)];
     const details = [...name, ...changes, ...notes.map((note) => `note: ${note}`), ...link];
@@ -139,7 +139,7 @@ export async function applyFiles(
 
 function findShopIfAny(context: Context): Shop | null {
   try {
-    return findShop();
+    return findShop(context);
   } catch (error) {
     if (!(error instanceof NoDemoError)) throw error;
     context.note('No demo is running and DATABASE_URL is not set, so only the files were checked.');
@@ -159,7 +159,7 @@ function asNew({ details, hall }: EventFile): EventOutcome {
 }
 
 export async function listEvents(context: Context, options: Options & { readonly all?: boolean }): Promise<void> {
-  const events = await withDatabase(findShop(options.data), async (database) => {
+  const events = await withDatabase(findShop(context, options.data), async (database) => {
     const stored = await readEvents(database, { includeOver: options.all });
     const counts = Map.groupBy(
       await countSeats(
@@ -187,7 +187,7 @@ export async function listEvents(context: Context, options: Options & { readonly
 }
 
 export async function showEvent(context: Context, eventId: string, options: Options): Promise<void> {
-  const { details, hall, counts } = await withDatabase(findShop(options.data), async (database) => ({
+  const { details, hall, counts } = await withDatabase(findShop(context, options.data), async (database) => ({
     details: await requireEvent(database, eventId),
     hall: await readHall(database, eventId),
     counts: await countSeats(database, [eventId]),
@@ -210,7 +210,7 @@ export async function showEvent(context: Context, eventId: string, options: Opti
 }
 
 export async function exportFiles(context: Context, eventId: string, folder: string, options: Options): Promise<void> {
-  const files = await withDatabase(findShop(options.data), async (database) => {
+  const files = await withDatabase(findShop(context, options.data), async (database) => {
     const details = {
       ...(await requireEvent(database, eventId)),
       logoFile: (await readLogo(database, eventId))?.bytes,

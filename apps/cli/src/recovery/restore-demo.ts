@@ -3,12 +3,13 @@ import { writeFileSync } from 'node:fs';
 import { readContents } from '@seatlog/recovery/operations';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
+import type { Shop } from '../shop-database.ts';
 import { restoreInto } from './run-restore.ts';
-import { demoSecretFile, secretIn, type TargetShop } from './target-shop.ts';
+import { demoSecretFile, secretIn } from './shop-secrets.ts';
 
 export async function restoreDemo(
   context: Context,
-  demo: Required<TargetShop>,
+  demo: Shop & { readonly dataDirectory: string },
   file: string,
   accept: readonly string[] | undefined,
 ): Promise<void> {

@@ -1,11 +1,12 @@
 import { takeBackup } from '@seatlog/recovery/operations';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
+import { findShop } from '../shop-database.ts';
 import { abridged } from './plan-text.ts';
-import { findTargetShop, whereSecretIs } from './target-shop.ts';
+import { whereSecretIs } from './shop-secrets.ts';
 
 export async function runBackup(context: Context, path = '.', options: { readonly data?: string }): Promise<void> {
-  const shop = findTargetShop(context, options.data);
+  const shop = findShop(context, options.data);
   await checkExternalServices({ databaseUrl: shop.databaseUrl });
   const { destination, size, otherTables } = await takeBackup(context, shop.databaseUrl, path);
   const kilobytes = Math.ceil(size / 1000);

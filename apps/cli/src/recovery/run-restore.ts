@@ -3,10 +3,11 @@ import { type PlanFacts, type RestoreDialogue, type RestoreOptions, restoreShop 
 import { terminalLines } from '@seatlog/runtime';
 import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
+import { findShop, type Shop } from '../shop-database.ts';
 import { confirm } from '../confirm.ts';
 import { UsageError } from '../failures.ts';
 import { describeHarm, describePlan, summarize } from './plan-text.ts';
-import { configuredSecrets, findTargetShop, type TargetShop } from './target-shop.ts';
+import { configuredSecrets } from './shop-secrets.ts';
 
 /** Returns whether `seatlog recover` should follow. */
 export async function runRestore(
@@ -14,7 +15,7 @@ export async function runRestore(
   path: string,
   options: RestoreOptions & { readonly data?: string; readonly wait: boolean },
 ): Promise<boolean> {
-  const shop = findTargetShop(context, options.data);
+  const shop = findShop(context, options.data);
   const { replay } = await restoreInto(context, shop, path, options);
   if (options.check === true) {
     await context.write('The backup can be restored. Nothing has changed.\n');
@@ -32,7 +33,7 @@ export async function runRestore(
 
 export async function restoreInto(
   context: Context,
-  shop: TargetShop,
+  shop: Shop,
   path: string,
   options: RestoreOptions,
 ): Promise<PlanFacts> {

@@ -1,34 +1,19 @@
-/** The shop that a backup is taken of or restored into: its servers, and the secrets with which it checks tickets. */
+/** The secrets with which a shop checks tickets, for the commands that back it up or restore it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fingerprintOf, MIN_TOKEN_SECRET_LENGTH } from '@seatlog/booking';
 import { bareValue } from '@seatlog/runtime';
 import { field } from '@seatlog/service';
-import { type ExternalServices, externalServices } from '@seatlog/ticketing-stack';
-import type { Context, Terminal } from '../context.ts';
-import { findDemo } from '../shop-database.ts';
+import type { Terminal } from '../context.ts';
+import type { Shop } from '../shop-database.ts';
 import { OperationError } from '../failures.ts';
-
-export interface TargetShop extends ExternalServices {
-  readonly databaseUrl: string;
-  /** Set if it is a demo. */
-  readonly dataDirectory?: string;
-}
-
-/** Returns the demo in the folder `data`, else the servers in the variables, else the running demo. */
-export function findTargetShop({ terminal }: Context, data?: string): TargetShop {
-  const { databaseUrl, ...others } = externalServices(terminal.env);
-  if (data === undefined && databaseUrl !== undefined) return { databaseUrl, ...others };
-  const { endpoints, dataDirectory } = findDemo(data);
-  return { ...endpoints, dataDirectory };
-}
 
 export function demoSecretFile(dataDirectory: string): string {
   return join(dataDirectory, 'token-secret');
 }
 
 /** The entry point of Compose sets TOKEN_SECRET_FILE if the shop uses a generated secret. */
-export function whereSecretIs({ dataDirectory }: TargetShop, env: Terminal['env']): string {
+export function whereSecretIs({ dataDirectory }: Shop, env: Terminal['env']): string {
   if (dataDirectory !== undefined) return `Unless you have set it, it is in\n      ${demoSecretFile(dataDirectory)}`;
   const file = env['TOKEN_SECRET_FILE'];
   if (!file) return 'It is among the variables of the booking API.';
@@ -39,7 +24,7 @@ export function whereSecretIs({ dataDirectory }: TargetShop, env: Terminal['env'
  * Returns the fingerprints of the secrets that the shop accepts if it is started with the variables of this command.
  * A secret that it has yet to generate is not among them. Returns null if the command does not have its variables.
  */
-export function configuredSecrets({ dataDirectory }: TargetShop, env: Terminal['env']): string[] | null {
+export function configuredSecrets({ dataDirectory }: Shop, env: Terminal['env']): string[] | null {
   const file = dataDirectory && demoSecretFile(dataDirectory);
   const secret = secretIn(env, 'TOKEN_SECRET') ?? (file && existsSync(file) ? readFileSync(file, 'utf8') : '');
   if (secret === '' && !file && !env['TOKEN_SECRET_FILE']) return null;
