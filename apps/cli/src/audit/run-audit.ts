@@ -13,6 +13,7 @@ import { auditOutput } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { findDemo, withDatabase } from '../shop-database.ts';
 
 interface AuditOptions {
@@ -58,8 +59,8 @@ function formatReport(
 ): string {
   const { seats, confirmed, rejected, cancelled, refunded, orders, events } = figures;
   const lines = [
-    `${orders} orders, ${events} records in the log`,
-    `${seats} seats: ${confirmed} sold; reservations: ${cancelled} cancelled, ${rejected} rejected, ${refunded} refunded`,
+    `${counted(orders, 'order')}, ${counted(events, 'record')} in the log`,
+    `${counted(seats, 'seat')}: ${confirmed} sold; reservations: ${cancelled} cancelled, ${rejected} rejected, ${refunded} refunded`,
     ...money.flatMap(({ eventId, currency, captured, refunded: returned, sold }) => {
       const format = (amount: number): string => (currency === '' ? '0' : formatMoney({ amount, currency }));
       const line = `${eventId}: ${format(captured)} captured and ${format(returned)} refunded at the provider, ${format(sold)} sold`;
@@ -67,7 +68,7 @@ function formatReport(
     }),
     ...warnings.map((warning) => `! ${warning}`),
     ...[...Map.groupBy(violations, ({ rule }) => rule).values()].flatMap(formatViolations),
-    ok ? '✓ no violations' : `✗ ${violations.length} violations`,
+    ok ? '✓ no violations' : `✗ ${counted(violations.length, 'violation')}`,
   ];
   return lines.join('\n');
 }

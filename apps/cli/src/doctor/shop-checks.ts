@@ -17,6 +17,7 @@ import { createTransport } from 'nodemailer';
 import { z } from 'zod';
 import type { Finding } from './cluster-checks.ts';
 import type { Terminal } from '../context.ts';
+import { counted } from '../counted.ts';
 import { withDatabase } from '../shop-database.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -105,7 +106,7 @@ function toFindings(title: string, faults: readonly PublicFault[]): Finding[] {
   return [
     ...listed,
     failed(
-      `the same check fails ${faults.length - listed.length} more times`,
+      `the same check fails ${counted(faults.length - listed.length, 'more time')}`,
       'correct those above, and run doctor again',
     ),
   ];

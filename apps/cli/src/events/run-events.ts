@@ -26,6 +26,7 @@ import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
 import { confirmMoves } from './confirm-moves.ts';
@@ -130,7 +131,10 @@ export async function applyFiles(
     // The changes of a new event include its name and its start.
     const name = outcome === 'created' ? [] : [nameOf(eventId)];
     const details = [...name, ...changes, ...notes.map((note) => `note: ${note}`), ...link];
-    return [`${eventId}: ${verb}, ${seats.toLocaleString('en')} seats`, ...details.map((line) => `  ${line}`)];
+    return [
+      `${eventId}: ${verb}, ${seats.toLocaleString('en')} ${seats === 1 ? 'seat' : 'seats'}`,
+      ...details.map((line) => `  ${line}`),
+    ];
   });
   await print(context, options, { dryRun, events: results } satisfies EventsApplyOutput, lines);
   if (refused.length > 0)
@@ -199,7 +203,7 @@ export async function showEvent(context: Context, eventId: string, options: Opti
   });
   const output: EventsShowOutput = { ...toListed(details, counts), sections };
   await print(context, options, output, [
-    `${eventId}: ${output.state}, ${output.sold} of ${output.seats} seats sold`,
+    `${eventId}: ${output.state}, ${output.sold} of ${counted(output.seats, 'seat')} sold`,
     ...summarizeEvent({ details, hall }).map((line) => `  ${line}`),
     '',
     ...table(

@@ -97,7 +97,7 @@ it('gives a Redis with older data its lost sales, without a booking API, but not
   expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'FREE' }]);
   expect(await recover()).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/Redis lacked 1 sales.*no violations/s),
+    stdout: expect.stringMatching(/Redis lacked 1 sale or cancellation of a seat.*1 order, .*no violations/s),
   });
   expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'SOLD' }]);
 });
@@ -113,7 +113,7 @@ it('T15: gives up the records that retention has deleted only with --accept-loss
   expect(await recover('--accept-loss --dry-run')).toMatchObject({ code: 0 });
   expect(await positions.read('reservations')).toEqual([]);
   const [result] = await Promise.all([recover('--accept-loss'), shop.repair()]);
-  expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('1 records of orders are given up') });
+  expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('1 record of an order is given up') });
   expect(await positions.read('reservations')).toMatchObject([{ offset: 1 }]);
 });
 
@@ -131,6 +131,7 @@ it('T19: frees a sold seat whose order is in neither the database nor the log on
   for (const flags of ['', '--dry-run']) {
     const { code, stdout } = await recover(flags);
     expect([code, stdout]).toEqual([1, expect.stringContaining(`${seat(1)}, order ${sale.orderId}`)]);
+    expect(stdout).toContain('Redis has 1 seat as sold whose order is not in the database');
     expect(stdout).not.toContain('up to date');
   }
   expect([(await recover('--accept-loss --dry-run')).code, await stateOfSeat()]).toEqual([0, 'SOLD']);
@@ -142,6 +143,7 @@ it('T19: frees a sold seat whose order is in neither the database nor the log on
   await new DeadLetterRepository(database).parkRecords([{ record, code: 'INVALID', message: '', attempts: 1 }]);
   const failed = await recover();
   expect([failed.code, failed.stdout]).toEqual([1, expect.not.stringContaining('up to date')]);
+  expect(failed.stdout).toMatch(/✗ 1 violation$/m);
 });
 
 it('T15: the audit reports a log that has another record at the position of the workers', async () => {

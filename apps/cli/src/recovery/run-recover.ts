@@ -12,6 +12,7 @@ import {
 import { SeatLock } from '@seatlog/seat-lock';
 import { auditEndpoints, findEndpoints } from '../audit/run-audit.ts';
 import type { Context } from '../context.ts';
+import { counted } from '../counted.ts';
 import { describeStall } from '../doctor/work-checks.ts';
 import { withDatabase } from '../shop-database.ts';
 
@@ -37,6 +38,8 @@ const REMEDY = `Restore a newer backup. If there is none, find the orders at the
 that you want to honour in the event file, and run \`seatlog recover --accept-loss\`.`;
 
 type Say = (...lines: readonly string[]) => Promise<void>;
+
+const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are');
 
 export async function runRecover(
   context: Context,
@@ -67,29 +70,38 @@ function reportOn(context: Context, say: Say, stores: Stores, { acceptLoss }: Re
       say(...describeDatabase(found), ...(await describeLog(found, stores)), ...describeRedis(found), CANNOT_COME_BACK),
     deletedRecords: (count) =>
       acceptLoss
-        ? say(`${count} records of orders are given up. Their seats go on sale again.`)
+        ? say(describeGivenUp(count))
         : say('The shop stays closed, because it would sell the seats of the deleted orders again.', REMEDY),
     unknownSales: (sales) =>
       say(...describeUnknownSales(sales), acceptLoss ? 'They go on sale again.' : `They are not for sale. ${REMEDY}`),
-    repairedRedis: (seats) => say(`Repaired. Redis lacked ${seats} sales or cancellations of seats.`),
+    repairedRedis: (seats) =>
+      say(
+        `Repaired. Redis lacked ${seats === 1 ? '1 sale or cancellation of a seat' : `${seats} sales or cancellations of seats`}.`,
+      ),
     repairedLog: (losses) => say(`Repaired. ${describeRejections(losses)}`),
     waitingForServices: () => progressOn(context),
     waitingForBacklog: () => context.note('Waiting until reservation-worker has read the log to its end'),
   };
 }
 
+function describeGivenUp(count: number): string {
+  if (count === 1) return '1 record of an order is given up. Its seat goes on sale again.';
+  return `${count} records of orders are given up. Their seats go on sale again.`;
+}
+
 function describeUnknownSales(sales: readonly UnknownSale[]): string[] {
   const lines = sales.slice(0, MAX_LISTED_SEATS).map(({ seatId, orderId }) => `  ${seatId}, order ${orderId}`);
   if (sales.length > lines.length)
     lines.push(`  and ${sales.length - lines.length} more, which \`seatlog audit\` lists`);
-  return [`Redis has ${sales.length} seats as sold whose orders are not in the database:`, ...lines];
+  const orders = sales.length === 1 ? 'order is' : 'orders are';
+  return [`Redis has ${counted(sales.length, 'seat')} as sold whose ${orders} not in the database:`, ...lines];
 }
 
 function describeDatabase({ pending, behind }: Findings): string[] {
   if (pending.length === 0) return [];
   const lines = behind.map(({ name, topic, gaps }) => {
     const deleted = countDeleted(gaps) === 0 ? '' : `, of which retention has deleted ${countDeleted(gaps)}`;
-    return `${name}: the database lacks ${countRecords(gaps)} records of ${topic}${deleted}`;
+    return `${name}: the database lacks ${counted(countRecords(gaps), 'record')} of ${topic}${deleted}`;
   });
   return [
     'The database is behind the log.',
@@ -105,10 +117,11 @@ async function describeLog({ lostTopics, repaired }: Findings, stores: Stores): 
       ? []
       : [`A loss of records was repaired at ${repairedAt}. ${describeRejections(repaired)}`];
   if (lostTopics.length === 0) return earlier;
+  const unrecorded = await countUnrecordedOrders(stores);
   return [
     ...earlier,
     `The brokers have lost records of ${lostTopics.join(', ')}.`,
-    `  ${await countUnrecordedOrders(stores)} accepted orders are not in the database. The workers reject those that are not in the log either,`,
+    `  ${counted(unrecorded, 'accepted order')} ${isOrAre(unrecorded)} not in the database. The workers reject those that are not in the log either,`,
     '  free their seats, release their money and tell their buyers. They request missing captures, refunds and mails again.',
     '  The seat map and the statistics start again from the database.',
   ];
@@ -116,7 +129,7 @@ async function describeLog({ lostTopics, repaired }: Findings, stores: Stores): 
 
 function describeRejections(losses: Findings['repaired']): string {
   const count = losses.reduce((sum, { rejectedOrders }) => sum + rejectedOrders, 0);
-  return `${count} orders that were only in the log are rejected.`;
+  return `${counted(count, 'order')} that ${count === 1 ? 'was' : 'were'} only in the log ${isOrAre(count)} rejected.`;
 }
 
 function describeRedis({ unloadedEvents }: Findings): string[] {
@@ -153,7 +166,8 @@ function waitingFor({ pending, behind, lostTopics }: Findings): { text: string; 
   if (pending.length > 0) {
     const count = countRecords(behind.flatMap(({ gaps }) => gaps));
     const services = servicesOf(pending).join(', ');
-    return { text: count > 0 ? `${count} records are left` : `Waiting for the replay of ${services}`, services };
+    const left = `${counted(count, 'record')} ${isOrAre(count)} left`;
+    return { text: count > 0 ? left : `Waiting for the replay of ${services}`, services };
   }
   const services = 'reservation-worker, refund-notifier';
   if (lostTopics.length > 0) return { text: 'Waiting for the repair of the lost records', services };
