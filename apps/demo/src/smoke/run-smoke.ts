@@ -76,17 +76,22 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
   const taskRunner = new TaskRunner(buyer, eventId, `smoke-${Date.now().toString(36)}`, { usesBaskets: true });
   print(`selling: ${tasksByBuyer.length} buyers, ${smokeSize.seats} seats, seed ${seed}`);
   const startedAt = performance.now();
-  const faultInjector = new SmokeFaults(tasksByBuyer.flat().length, options.fault);
+  let tasksUntilFault = Math.floor(tasksByBuyer.flat().length * FAULT_AT);
+  let killing: Promise<LeaderKill> | undefined;
   await Promise.all(
     tasksByBuyer.map(async (tasks) => {
       for (const task of tasks) {
         await taskRunner.run(task);
-        faultInjector.taskDone();
+        tasksUntilFault -= 1;
+        if (tasksUntilFault !== 0) continue;
+        killing = options.fault?.();
+        // A failure is thrown below, after the sale has ended.
+        killing?.catch(() => undefined);
       }
     }),
   );
   const seconds = Math.round(performance.now() - startedAt) / 1000;
-  const killed = await faultInjector.injectionResult();
+  const killed = (await killing) ?? null;
   await Promise.all([api.close(), journal.close()]);
   print(`sold in ${seconds} s; waiting until all work is done`);
   const { facts, isIdle: atRest } = await collectWhenIdle(endpoints, journal.entries);
@@ -107,32 +112,6 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
     killed,
     buyers: tasksByBuyer.length,
   });
-}
-
-class SmokeFaults {
-  readonly #at: number;
-  readonly #injectFault: (() => Promise<LeaderKill>) | undefined;
-  #done = 0;
-  #injection: Promise<LeaderKill | Error> | null = null;
-
-  constructor(tasks: number, fault: (() => Promise<LeaderKill>) | undefined) {
-    this.#at = Math.floor(tasks * FAULT_AT);
-    this.#injectFault = fault;
-  }
-
-  taskDone(): void {
-    this.#done += 1;
-    if (this.#done !== this.#at || this.#injectFault === undefined) return;
-    this.#injection = this.#injectFault().catch((error: unknown) =>
-      error instanceof Error ? error : new Error(String(error)),
-    );
-  }
-
-  async injectionResult(): Promise<LeaderKill | null> {
-    const result = await this.#injection;
-    if (result instanceof Error) throw result;
-    return result;
-  }
 }
 
 async function freeSeats(databaseUrl: string, eventId: string): Promise<readonly string[]> {
