@@ -57,7 +57,7 @@ const PORTS = {
   seatProjector: 8082,
   eventStatistics: 8083,
   paymentSimulator: 8084,
-} as const;
+} as const satisfies StackPorts;
 /** For the variables that the user has not set. */
 const DEFAULT_SETTINGS = {
   MAX_HELD_SEATS_PER_ADDRESS: '48',
@@ -159,24 +159,10 @@ function openStage(stack: Stack, stage: Stage, processes: SupervisedProcess[], s
 
 /** Ports that are in use are null, so that the stack selects free ones. */
 async function usualPorts(): Promise<StackPorts> {
-  const ports = [
-    PORTS.bookingApi,
-    PORTS.console,
-    PORTS.seatProjector,
-    PORTS.eventStatistics,
-    PORTS.paymentSimulator,
-    ...BROKER_PORTS,
-  ];
-  const free = ports.map(async (port) => ((await claimPort(port)) ? port : null));
-  const [
-    bookingApi = null,
-    console = null,
-    seatProjector = null,
-    eventStatistics = null,
-    paymentSimulator = null,
-    ...brokers
-  ] = await Promise.all(free);
-  return { bookingApi, console, seatProjector, eventStatistics, paymentSimulator, brokers };
+  const claim = async (port: number): Promise<number | null> => ((await claimPort(port)) ? port : null);
+  const services = Object.entries(PORTS).map(async ([name, port]) => [name, await claim(port)] as const);
+  const brokers = BROKER_PORTS.map(claim);
+  return { ...Object.fromEntries(await Promise.all(services)), brokers: await Promise.all(brokers) };
 }
 
 function welcome(
