@@ -15,27 +15,19 @@ import {
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { CommandError, errorMessage } from '@seatlog/runtime';
 import type { Simulated } from '@seatlog/view-contracts';
-import type { SaleSettings } from '@seatlog/contracts';
 import { ControlRoom } from './control-room/control-room.ts';
 import { SaleControls } from './control-room/sale-controls.ts';
 import { GhostBuyers } from './ghosts/ghost-buyers.ts';
 import { recordDemo } from './running-demo.ts';
-import { demoSettings } from './settings.ts';
+import { demoSettings, type SettingFlags } from './settings.ts';
 import { Stage } from './stage.ts';
 
-export interface DemoOptions {
+export interface DemoOptions extends Omit<SettingFlags, 'eventIds'> {
   readonly fresh: boolean;
   readonly brokers: number;
   readonly apis: number;
   readonly workers: number;
   readonly console: boolean;
-  /** Default: PRODUCER_ACKS, or all. */
-  readonly acks?: SaleSettings['acks'];
-  readonly key?: SaleSettings['key'];
-  /** Default: WAITING_ROOM_PACE, or automatic. */
-  readonly pace?: number | undefined;
-  /** Default: WAITING_ROOM_SHOP_PACE, or automatic. */
-  readonly shopPace?: number | undefined;
   readonly simulated: Simulated;
   /** Settings of reservation-events. Default: as the topic has them. */
   readonly minIsr?: number | undefined;
@@ -43,11 +35,8 @@ export interface DemoOptions {
   readonly ownEvents?: TicketingOptions['ownEvents'];
   readonly restore?: TicketingOptions['restore'];
   readonly data?: string | undefined;
-  /** Settings of the simulated payment provider. */
+  /** A setting of the simulated payment provider. */
   readonly providerLatency?: number | undefined;
-  readonly providerLimit?: number | undefined;
-  /** Passes the variables of Stripe to the apps. A key that merely is in the shell must not take real money. */
-  readonly stripe?: boolean | undefined;
 }
 
 const BROKER_PORTS = [9092, 9093, 9094] as const;

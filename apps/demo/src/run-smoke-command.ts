@@ -7,19 +7,15 @@ import { demoEvent } from '@seatlog/provisioning';
 import { externalServices, printProgress, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { abortable, CommandError } from '@seatlog/runtime';
 import { smokeOutput } from './deprecated.ts';
+import type { DemoOptions } from './run-demo.ts';
 import { serviceSettings } from './settings.ts';
 import { killLeader } from './smoke/leader-kill.ts';
 import { runSmoke, type SmokeSummary } from './smoke/run-smoke.ts';
 
-export interface SmokeCommandOptions {
-  readonly brokers: number;
-  readonly apis: number;
-  readonly workers: number;
+export interface SmokeCommandOptions
+  extends Pick<DemoOptions, 'brokers' | 'apis' | 'workers' | 'providerLatency' | 'providerLimit' | 'data'> {
   readonly secure: boolean;
   readonly seed?: number | undefined;
-  readonly providerLatency?: number | undefined;
-  readonly providerLimit?: number | undefined;
-  readonly data?: string | undefined;
 }
 
 export async function runSmokeCommand(options: SmokeCommandOptions, signal: AbortSignal): Promise<number> {

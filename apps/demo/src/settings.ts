@@ -2,6 +2,7 @@
  * Selects the variables of the user that the demo passes to its services. variables.json is generated from the schemas
  * of the services, by tests/compatibility/surface/passed-variables.ts.
  */
+import type { SaleSettings } from '@seatlog/contracts';
 import { bareValue, CommandError } from '@seatlog/runtime';
 import variables from './variables.json' with { type: 'json' };
 
@@ -11,13 +12,18 @@ const STRIPE_VARIABLES = ['STRIPE_SECRET_KEY', 'STRIPE_PUBLISHABLE_KEY', 'STRIPE
 
 /** The options of `seatlog demo` that overlap with variables. */
 export interface SettingFlags {
-  readonly acks?: string | undefined;
-  readonly key?: string | undefined;
+  /** Default: PRODUCER_ACKS, or all. */
+  readonly acks?: SaleSettings['acks'];
+  readonly key?: SaleSettings['key'];
+  /** Default: WAITING_ROOM_PACE, or automatic. */
   readonly pace?: number | undefined;
+  /** Default: WAITING_ROOM_SHOP_PACE, or automatic. */
   readonly shopPace?: number | undefined;
+  /** A setting of the simulated payment provider. */
   readonly providerLimit?: number | undefined;
   /** Ids of the events of `--event`. */
   readonly eventIds?: readonly string[];
+  /** Passes the variables of Stripe to the apps. A key that merely is in the shell must not take real money. */
   readonly stripe?: boolean | undefined;
 }
 
