@@ -8,7 +8,7 @@ import { addAbortListener, setMaxListeners } from 'node:events';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
 import type { GhostBuyers as Settings, GhostCrowd } from '@seatlog/contracts';
-import { BookingApi, Buyer, Fan, SeatMap, Site, Visit, wishOf } from '@seatlog/shop-client';
+import { BookingApi, Buyer, Fan, SeatMap, Site, type SiteOptions, Visit, wishOf } from '@seatlog/shop-client';
 
 const TARGET_SHARE = 0.5;
 const DECLINED_CARDS = 0.05;
@@ -32,12 +32,8 @@ const MAX_ARRIVAL_INTERVAL_MS = 500;
 const CONNECTIONS = 64;
 const PATIENCE_MS = 10_000;
 
-export interface GhostBuyersOptions {
+export interface GhostBuyersOptions extends Omit<SiteOptions, 'url'> {
   readonly bookingApiUrl: string;
-  /** Replaces the address of the seat map that the shop gives to browsers. */
-  readonly mapUrl?: string | undefined;
-  /** Lifts the limits per address, in a shop that does not trust the header with their addresses. */
-  readonly operatorSecret?: string;
   /** The event that they visit first. */
   readonly eventId: string;
   /** Keeps the tickets for the next run, which could not return them otherwise. Other events get files beside it. */

@@ -17,7 +17,7 @@ export { Fan, type FanState, type FanWait } from './fan.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
 export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
-export { Site } from './site.ts';
+export { Site, type SiteOptions } from './site.ts';
 export { type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
 export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';

@@ -4,7 +4,7 @@
  */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
-import { BookingApi, createSession, type Order, outcomeOf, Site } from '@seatlog/shop-client';
+import { BookingApi, createSession, type Order, outcomeOf, Site, type SiteOptions } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../../engine/generator/arrival-schedule.ts';
 import { type Arrival, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
@@ -36,14 +36,12 @@ const ORDERING_SHARE = 0.7;
 /** The warm-up sells the seats of another event, so that the measurement starts with an empty hall. */
 export type Phase = 'warm-up' | 'measurement';
 
-export interface GeneratorJob {
+export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
   readonly settings: Pick<
     Settings,
     'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think'
   >;
   readonly bookingApiUrl: string;
-  /** For fans, if they cannot reach the seat map at the address that the shop gives to browsers. */
-  readonly mapUrl?: string | undefined;
   readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
   /** Later buyers reuse the sessions in the same order. Without any, a buyer who needs one creates it. */
   readonly sessions: number;
@@ -51,7 +49,6 @@ export interface GeneratorJob {
   /** Replaces the rate of the measurement. */
   readonly curve?: Curve | undefined;
   readonly shard?: Shard | undefined;
-  readonly operatorSecret?: string | undefined;
   /** Keeps the buyers apart from those of other runs for the same event. Default: the id of the event. */
   readonly buyerPrefix?: string;
   /** After the last arrival, buyers in the waiting room give up if the shop accepts no order for this long. */

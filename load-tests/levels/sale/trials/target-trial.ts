@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib';
 import { Journal, type JournalEntry } from '@seatlog/audit';
 import type { LiveVerdict } from '@seatlog/contracts';
 import { systemRandom } from '@seatlog/runtime';
-import { BookingApi } from '@seatlog/shop-client';
+import { BookingApi, type SiteOptions } from '@seatlog/shop-client';
 import type { Simulated } from '@seatlog/view-contracts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
@@ -47,10 +47,7 @@ const MIN_LIVE_SECONDS = 3;
 const LIVE_SECONDS = 8;
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
-export interface ShopAccess extends ObserverAccess {
-  readonly operatorSecret?: string | undefined;
-  /** Replaces the address of the seat map that the shop gives to browsers. */
-  readonly mapUrl?: string | undefined;
+export interface ShopAccess extends ObserverAccess, Omit<SiteOptions, 'url'> {
   readonly stores?: Stores | undefined;
   /** Whether each second gets a verdict, as the control room shows it. */
   readonly judgesSeconds?: boolean | undefined;
