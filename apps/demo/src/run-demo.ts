@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { claimPort, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
 import {
@@ -123,17 +123,9 @@ async function configureSale(stack: Stack, { minIsr, partitions, key }: DemoOpti
 
 /** Adds the workers that it starts to `processes`. */
 function openStage(stack: Stack, stage: Stage, processes: SupervisedProcess[], signal: AbortSignal) {
-  const {
-    endpoints: { bookingApiUrl, apps },
-    dataDirectory,
-  } = stack;
-  const ticketFile = join(dataDirectory, 'ghost-tickets.json');
-  const ghostBuyers = new GhostBuyers({
-    bookingApiUrl,
-    mapUrl: apps['seat-projector'],
-    eventId: demoEvent.eventId,
-    ticketFile,
-  });
+  const { dataDirectory } = stack;
+  const { bookingApiUrl, apps } = stack.endpoints;
+  const ghostBuyers = GhostBuyers.ofDemo(dataDirectory, { bookingApiUrl, mapUrl: apps['seat-projector'] });
   const named = (prefix: string): readonly SupervisedProcess[] =>
     processes.filter(({ status }) => status.name.startsWith(prefix));
   const add = async (): Promise<void> => {

@@ -1,9 +1,7 @@
 /** The service `stage` of docker-compose.yml: the stage, the control room and the ghost buyers of the demo. */
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { shopServices } from '@seatlog/contracts';
 import { printLog, runCommand, securityVariables, startApp, supervise } from '@seatlog/local-stack';
-import { demoEvent } from '@seatlog/provisioning';
 import { CommandError, parseAddresses } from '@seatlog/runtime';
 import { simulatedFile, writeSimulated } from '@seatlog/ticketing-stack';
 import { ControlRoom } from '../control-room/control-room.ts';
@@ -19,6 +17,7 @@ const HOST = '0.0.0.0';
 const HTTP_PORT = 8080;
 const BROKER_HTTP_PORT = 9404;
 const STAGEHAND_PORT = 8090;
+const MAP_URL = `http://seat-projector:${HTTP_PORT}`;
 
 function required(name: string): string {
   const value = process.env[name];
@@ -76,14 +75,7 @@ await runCommand(async (signal) => {
   stack.simulate({});
   await containers.listen(HOST, STAGEHAND_PORT);
 
-  const ticketFile = join(dataDirectory, 'ghost-tickets.json');
-  const ghostBuyers = new GhostBuyers({
-    bookingApiUrl,
-    mapUrl: 'http://seat-projector:8080',
-    operatorSecret,
-    eventId: demoEvent.eventId,
-    ticketFile,
-  });
+  const ghostBuyers = GhostBuyers.ofDemo(dataDirectory, { bookingApiUrl, mapUrl: MAP_URL, operatorSecret });
   // Nobody buys in a deployed shop until the user asks for it.
   ghostBuyers.configure({ perMinute: 0 });
   const workers = {

@@ -6,6 +6,8 @@
  */
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { demoEvent } from '@seatlog/provisioning';
 import { type Random, systemRandom, systemSleep } from '@seatlog/runtime';
 import type { GhostBuyers as Settings, GhostCrowd } from '@seatlog/contracts';
 import { BookingApi, Buyer, Fan, SeatMap, Site, type SiteOptions, Visit, wishOf } from '@seatlog/shop-client';
@@ -70,6 +72,12 @@ export class GhostBuyers {
     this.#hall = this.#hallOf(options.eventId);
     setMaxListeners(0, this.#stopping.signal);
     void this.#admitVisitors();
+  }
+
+  /** Those of the demo and of Compose. They visit the demo's event first, and keep their tickets with its data. */
+  static ofDemo(dataDirectory: string, shop: Omit<GhostBuyersOptions, 'eventId' | 'ticketFile'>): GhostBuyers {
+    const ticketFile = join(dataDirectory, 'ghost-tickets.json');
+    return new GhostBuyers({ ...shop, eventId: demoEvent.eventId, ticketFile });
   }
 
   get settings(): Settings {
