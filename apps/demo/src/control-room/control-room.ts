@@ -229,7 +229,7 @@ export class ControlRoom implements AsyncDisposable {
       startSpike: (eventId) => this.#startSpike({ eventId, ...spike }),
       bypassLog: (eventWithoutLog) => this.#controls.setSwitches({ eventWithoutLog }),
       stallDatabase: () => stallDatabase(stack.endpoints.databaseUrl),
-      placedBetween: (from, to) => this.#record.placedBetween(from, to),
+      placedBetween: (from, to) => this.#record.tickets.placedBetween(from, to),
       holdAndKill: async () => {
         let replicas = this.#replicas.latest;
         await this.#faults.killLeader(true, plan.settings.partitions, async () => {

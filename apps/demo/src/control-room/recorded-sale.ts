@@ -9,7 +9,7 @@ import { LostOrders } from './lost-orders.ts';
 import { readOrderIds, readUnread } from './order-log.ts';
 import type { SpikeOrder } from './spike.ts';
 import type { OrderCounts } from './spike-outcome.ts';
-import { type DecidedOrder, Tickets, type TimedOrder } from './tickets.ts';
+import { type DecidedOrder, Tickets } from './tickets.ts';
 
 const SECOND_MS = 1000;
 const HISTORY_MS = 600_000;
@@ -23,12 +23,12 @@ type Recorded = Pick<StagedSale, 'seconds' | 'tickets' | 'explanations' | 'marks
 export class RecordedSale {
   readonly acks = new AcksHistory();
   readonly losses: LostOrders;
-  readonly #tickets: Tickets;
+  readonly tickets: Tickets;
   #seconds: readonly SpikeSecond[] = [];
   #marks: readonly Mark[] = [];
 
   constructor(kafka: KafkaClient, database: BookingDatabase, payments: () => Promise<PaymentGateway>) {
-    this.#tickets = new Tickets((orderIds) => readDecisions(database, orderIds));
+    this.tickets = new Tickets((orderIds) => readDecisions(database, orderIds));
     this.losses = new LostOrders({
       readUnread: () => readUnread(kafka.admin()),
       readOrderIds: (ranges) => readOrderIds(kafka, ranges),
@@ -50,7 +50,7 @@ export class RecordedSale {
     );
     return {
       seconds: this.#seconds.map((second) => ({ ...second, lost: lostBySecond.get(second)?.length ?? 0 })),
-      tickets: this.#tickets.seconds,
+      tickets: this.tickets.seconds,
       explanations: Object.fromEntries([...reasons].map((reason) => [reason, explain(reason)])),
       marks: this.#marks.filter(({ at }) => at > since).map((mark) => ({ ...mark, ...this.#verdictOf(mark, lost) })),
       lostCount: lost.length,
@@ -71,16 +71,12 @@ export class RecordedSale {
 
   /** Of the orders that were accepted since a time. */
   countsSince(since: number): Omit<OrderCounts, 'accepted'> {
-    const open = this.#tickets.undecided.filter(
+    const open = this.tickets.undecided.filter(
       ({ orderId, acceptedAt }) => acceptedAt >= since && !this.losses.has(orderId),
     );
     const waiting = open.filter(({ acceptedAt }) => acceptedAt < this.losses.checkedUntil).length;
     const lost = this.losses.all.filter(({ acceptedAt }) => acceptedAt >= since);
     return { lost, waiting, unchecked: open.length - waiting };
-  }
-
-  placedBetween(from: number, to: number): readonly TimedOrder[] | null {
-    return this.#tickets.placedBetween(from, to);
   }
 
   addSecond(second: SpikeSecond): void {
@@ -89,7 +85,7 @@ export class RecordedSale {
 
   addOrders(orders: readonly SpikeOrder[]): void {
     this.losses.add(orders);
-    this.#tickets.add(orders);
+    this.tickets.add(orders);
   }
 
   /** Returns its id. */
@@ -101,18 +97,18 @@ export class RecordedSale {
   clearChart(): void {
     this.#seconds = [];
     this.#marks = [];
-    this.#tickets.clearSeconds();
+    this.tickets.clearSeconds();
   }
 
   forgetLosses(): void {
-    this.#tickets.forget(this.losses.all.map(({ orderId }) => orderId));
+    this.tickets.forget(this.losses.all.map(({ orderId }) => orderId));
     this.losses.clear();
   }
 
   async checkTickets(isSelling: boolean): Promise<void> {
-    const isPending = this.#tickets.undecided.some(({ orderId }) => !this.losses.has(orderId));
+    const isPending = this.tickets.undecided.some(({ orderId }) => !this.losses.has(orderId));
     const knownUntil = Math.min(Date.now() - SECOND_MS, isSelling ? (this.#seconds.at(-1)?.at ?? 0) : Infinity);
-    const decided = await this.#tickets.check(knownUntil, isSelling || isPending);
+    const decided = await this.tickets.check(knownUntil, isSelling || isPending);
     this.losses.withdraw(decided.map(({ orderId }) => orderId));
   }
 
