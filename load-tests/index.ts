@@ -72,6 +72,7 @@ export { experiments, type Finding, isExperimentName, type Replay } from './leve
 export type { AcceptedOrder, LoadResult } from './levels/sale/buyers/generator.ts';
 export { startGenerator } from './levels/sale/buyers/start-generator.ts';
 export type { TallySecond } from './levels/sale/buyers/tally.ts';
+export { createQuietClient } from './levels/faults/quiet-client.ts';
 export { STALL_MS, stallDatabase } from './levels/sale/faults/stall-database.ts';
 export { explain } from './levels/sale/outcomes/failures.ts';
 export { AcksHistory, setSwitches } from './levels/sale/shop/api-switches.ts';

@@ -1,5 +1,6 @@
-import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { Settings } from '../../engine/plan/settings.ts';
+import { createQuietClient } from '../faults/quiet-client.ts';
 
 /** Determines how long a producer waits for a paused leader. */
 export const FAULT_REQUEST_TIMEOUT_MS = 5000;
@@ -24,9 +25,7 @@ export const groupIds = ({ topic, settings }: LoadJob): readonly string[] =>
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`;
 
 export function clientFor({ brokers, isExternal, settings }: LoadJob, clientId: string): KafkaClient {
-  return createClient({
-    // Brokers are stopped on purpose.
-    onWarning: () => {},
+  return createQuietClient({
     brokers,
     clientId,
     ...(isExternal ? securityFromEnvironment() : {}),

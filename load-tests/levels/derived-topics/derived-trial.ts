@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { readFileSync } from 'node:fs';
 import { eventStatistics, seatStates } from '@seatlog/booking';
-import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import type { KafkaClient } from '@seatlog/kafka-client';
 import { readCompacted } from '@seatlog/kafka-nest';
 import { type ManagedProcess, startApp, until, programFile } from '@seatlog/local-stack';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
@@ -12,6 +12,7 @@ import { emptyMeasurement, type Measurement } from '../../engine/run-folder/atte
 import type { MeasurementListener, SubjectContext, Trial } from '../../engine/runner/subject.ts';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
 import { sum } from '../../engine/statistics/sum.ts';
+import { createQuietClient } from '../faults/quiet-client.ts';
 import { buySeat } from '../sale/shop/opening-order.ts';
 import { createVenue } from '../sale/venue.ts';
 
@@ -46,13 +47,7 @@ export class DerivedTrial implements Trial {
     this.#context = context;
     this.#settings = settings;
     this.#stack = this.#resources.use(stack);
-    this.#client = this.#resources.use(
-      createClient({
-        brokers: stack.endpoints.brokers,
-        // Brokers are stopped on purpose.
-        onWarning: () => {},
-      }),
-    );
+    this.#client = this.#resources.use(createQuietClient({ brokers: stack.endpoints.brokers }));
     const api = this.#resources.adopt(new BookingApi(stack.endpoints.bookingApiUrl, ORDERS), (each) => each.destroy());
     this.#buyer = new Buyer(api, new Journal());
   }

@@ -2,11 +2,12 @@
  * Producers that send at a fixed rate, even if earlier sends have no response yet, up to a limit. Each has its own
  * client. Each value is sent once per drill.
  */
-import { createClient, type KafkaClient, KafkaClientError, type Producer } from '@seatlog/kafka-client';
+import { type KafkaClient, KafkaClientError, type Producer } from '@seatlog/kafka-client';
 import type { HistoryRecorder } from '@seatlog/history';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { arrivalSchedule } from '../../engine/generator/arrival-schedule.ts';
 import { OpenArrivals } from '../../engine/generator/open-arrivals.ts';
+import { createQuietClient } from '../faults/quiet-client.ts';
 
 export const TOPIC = 'drill';
 /** Above this many sends in flight, further ones are skipped. */
@@ -25,14 +26,7 @@ export interface WriterOptions {
 }
 
 export const drillClient = (brokers: string, clientId: string): KafkaClient =>
-  createClient({
-    brokers,
-    clientId,
-    connectTimeoutMs: 3_000,
-    requestTimeoutMs: 10_000,
-    // Brokers are stopped on purpose.
-    onWarning: () => {},
-  });
+  createQuietClient({ brokers, clientId, connectTimeoutMs: 3_000, requestTimeoutMs: 10_000 });
 
 type Writer = Readonly<{ name: string; client: KafkaClient; producer: Producer }>;
 

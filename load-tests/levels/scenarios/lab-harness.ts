@@ -4,7 +4,6 @@
  */
 import {
   type Acks,
-  createClient,
   type KafkaClient,
   KafkaClientError,
   type Producer,
@@ -12,6 +11,7 @@ import {
 } from '@seatlog/kafka-client';
 import { type ClusterNode, type LocalCluster, separateNodes, startCluster, until } from '@seatlog/local-stack';
 import { FaultTarget } from '../faults/index.ts';
+import { createQuietClient } from '../faults/quiet-client.ts';
 import { type DumpedBatch, dumpLines, dumpLog, readEpochFile, readHighWatermark } from './files-on-disk.ts';
 import type { Reporter } from './reporter.ts';
 import { describeLine, type PartitionView, viewOf } from './partition-view.ts';
@@ -49,12 +49,7 @@ export class LabHarness implements AsyncDisposable {
     this.reporter = reporter;
     this.faults = new FaultTarget(cluster, { topic, sessionTimeoutMs: 0, producers: [], print, reportProblem: print });
     this.#topic = topic;
-    this.#client = createClient({
-      brokers: cluster.bootstrap,
-      clientId: 'lab',
-      // Brokers are stopped on purpose.
-      onWarning: () => {},
-    });
+    this.#client = createQuietClient({ brokers: cluster.bootstrap, clientId: 'lab' });
   }
 
   static async start(options: LabHarnessOptions): Promise<LabHarness> {

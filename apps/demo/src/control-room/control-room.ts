@@ -6,8 +6,8 @@ import {
   CatalogueRepository,
   openDatabase,
 } from '@seatlog/booking-database';
-import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { plural, stallDatabase } from '@seatlog/load-tests';
+import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { createQuietClient, plural, stallDatabase } from '@seatlog/load-tests';
 import { ControlError } from '@seatlog/load-tests/server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import { performanceName } from '@seatlog/seating-plans';
@@ -70,13 +70,7 @@ export class ControlRoom implements AsyncDisposable {
 
   constructor(sale: ControlledSale) {
     const { brokers, databaseUrl, paymentSimulatorUrl } = sale.stack.endpoints;
-    const kafka = createClient({
-      brokers,
-      clientId: 'control-room',
-      // Brokers are stopped on purpose.
-      onWarning: () => {},
-      ...securityFromEnvironment(),
-    });
+    const kafka = createQuietClient({ brokers, clientId: 'control-room', ...securityFromEnvironment() });
     const admin = kafka.admin();
     let gateway: Promise<PaymentGateway> | undefined;
     const payments = (): Promise<PaymentGateway> =>

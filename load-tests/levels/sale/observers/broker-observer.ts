@@ -3,10 +3,11 @@
  * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
  */
 import { reservationEvents } from '@seatlog/booking';
-import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { median } from '../../../engine/statistics/median.ts';
+import { createQuietClient } from '../../faults/quiet-client.ts';
 import type { ShopSigns } from '../causes/measured-sale.ts';
 import { slowMeanOf } from '../causes/members.ts';
 import { MEMBER } from '../causes/thresholds.ts';
@@ -96,13 +97,7 @@ export class BrokerObserver implements AsyncDisposable {
   }
 
   #connect(brokers: string): KafkaClient {
-    const client = createClient({
-      brokers,
-      clientId: 'seatlog-lab',
-      // Brokers are stopped on purpose.
-      onWarning: () => {},
-      ...securityFromEnvironment(),
-    });
+    const client = createQuietClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
     this.#clients.push(client);
     return client;
   }
