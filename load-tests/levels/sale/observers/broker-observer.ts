@@ -4,7 +4,7 @@
  */
 import { reservationEvents } from '@seatlog/booking';
 import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { systemSleep } from '@seatlog/runtime';
+import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { median } from '../../../engine/statistics/median.ts';
 import { createQuietClient } from '../../faults/quiet-client.ts';
@@ -71,9 +71,7 @@ export class BrokerObserver implements AsyncDisposable {
     const { brokers } = await admin.describeCluster({ signal });
     signal.throwIfAborted();
     // A client asks any of its brokers for metadata, so a shared one would make all brokers look as slow as one.
-    const clients = brokers.map(
-      ({ id, host, port }) => [id, this.#connect(`${host.includes(':') ? `[${host}]` : host}:${port}`)] as const,
-    );
+    const clients = brokers.map((broker) => [broker.id, this.#connect(formatAddress(broker))] as const);
     if (clients.length > 1) this.#probeBrokers(clients).catch(() => undefined);
     for (;;) {
       const [group] = await admin.describeGroups([WORKER_GROUP], { timeoutMs: TIMEOUT_MS }).catch(() => []);
