@@ -5,8 +5,6 @@ import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
 import { Destination, OwnConnections } from './own-connections.ts';
 
-export type { ApiResponse, NoResponse };
-
 const CARD_TOKENS = { good: 'tok_ok', declined: 'tok_declined' } as const;
 export type Card = keyof typeof CARD_TOKENS;
 
@@ -101,7 +99,7 @@ export class BookingApi {
 
   /** Requests that wait for a connection. */
   get waitingRequests(): number {
-    return this.#client.waiting;
+    return this.#client.waiting ?? 0;
   }
 
   events(): Promise<ApiResponse | NoResponse> {
@@ -208,9 +206,9 @@ export class BookingApi {
     return this.send({ method: 'DELETE', path: `/reservations/${token}` });
   }
 
-  /** Waits for the requests in flight. */
+  /** Waits for the requests in flight of a pool. Those of a single buyer are aborted. */
   close(): Promise<void> {
-    return this.#client.close();
+    return this.#client.close?.() ?? this.destroy();
   }
 
   /** Aborts the requests in flight. */

@@ -32,7 +32,6 @@ export interface BrowserOptions {
 export type ResponseListener = (step: FanStep, response: ApiResponse | NoResponse, request: ApiRequest) => void;
 
 export class Browser implements Transport {
-  readonly waiting = 0;
   /** The step of the next requests to the shop. */
   step: FanStep = 'page';
   /** The value of the session cookie. */
@@ -105,10 +104,6 @@ export class Browser implements Transport {
     this.#isClosed = true;
     this.closeMap();
     return this.#shop.destroy();
-  }
-
-  close(): Promise<void> {
-    return this.destroy();
   }
 
   async #retry(connections: OwnConnections, step: FanStep, request: ApiRequest): Promise<ApiResponse | NoResponse> {

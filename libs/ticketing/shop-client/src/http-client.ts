@@ -45,10 +45,10 @@ export interface NoResponse {
 }
 
 export interface Transport {
-  /** Requests that wait for a connection. */
-  readonly waiting: number;
+  /** Requests that wait for a connection. Only a pool has any. */
+  readonly waiting?: number;
   send(request: ApiRequest): Promise<ApiResponse | NoResponse>;
-  close(): Promise<void>;
+  close?(): Promise<void>;
   destroy(): Promise<void>;
 }
 

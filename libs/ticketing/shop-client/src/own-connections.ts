@@ -71,7 +71,6 @@ export class Destination {
 }
 
 export class OwnConnections implements Transport {
-  readonly waiting = 0;
   readonly #destination: Destination;
   readonly #patienceMs: number;
   readonly #connections: Connection[] = [];
@@ -99,10 +98,6 @@ export class OwnConnections implements Transport {
   destroy(): Promise<void> {
     for (const connection of this.#connections) connection.fail({ message: 'the buyer has left' });
     return Promise.resolve();
-  }
-
-  close(): Promise<void> {
-    return this.destroy();
   }
 }
 

@@ -1,6 +1,7 @@
 /** A client of the waiting room that sends the same requests as the waiting page. */
 import type { Place, QueueStatus } from '@seatlog/contracts';
-import type { ApiResponse, BookingApi, NoResponse } from './booking-api.ts';
+import type { BookingApi } from './booking-api.ts';
+import type { ApiResponse, NoResponse } from './http-client.ts';
 
 const DEFAULT_RETRY_MS = 1000;
 
