@@ -3,7 +3,7 @@
  * final, polls the order until it ends, and can cancel it. Writes each response to the journal.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Journal, ReservationOutcome } from '@seatlog/audit';
+import type { Journal, JournalEntry, ReservationOutcome } from '@seatlog/audit';
 import { backoffMs } from '@seatlog/runtime';
 import type { BookingApi, ReservationRequest } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
@@ -110,7 +110,7 @@ export class Buyer {
       const begin = performance.now();
       const response = await this.api.reserve(request);
       const result = interpretResponse(request, response, performance.now());
-      this.#record(request, result);
+      this.#journal?.write(reserveEntry(request, outcomeOf(result), Date.now()));
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
       if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? retryPauseMs(attempt, response))))
@@ -128,28 +128,16 @@ export class Buyer {
       if (isDone(status) || !(await pause(retryPauseMs(attempt, response)))) break;
     }
     if (status === 'CONFIRMED') this.#options.confirmMs?.record(performance.now() - order.acceptedAt);
-    const { userId, eventId, idempotencyKey } = order.request;
-    const { orderId } = order;
-    this.#journal?.write({
-      at: Date.now(),
-      userId,
-      eventId,
-      idempotencyKey,
-      request: 'status',
-      orderId,
-      status,
-    });
+    this.#journal?.write({ ...entryOf(order), request: 'status', status });
     return status;
   }
 
   async cancel(order: Order): Promise<boolean> {
     const pause = this.pauseFor();
-    const { userId, eventId, idempotencyKey } = order.request;
     for (let attempt = 0; ; attempt += 1) {
       const response = await this.api.cancel(order.token);
       const accepted = response.status === 202;
-      const entry = { at: Date.now(), userId, eventId, idempotencyKey, orderId: order.orderId };
-      this.#journal?.write({ ...entry, request: 'cancel', accepted });
+      this.#journal?.write({ ...entryOf(order), request: 'cancel', accepted });
       const isFinal = response.status !== null && response.status < 500 && response.status !== 429;
       if (isFinal || !(await pause(retryPauseMs(attempt, response)))) return accepted;
     }
@@ -159,21 +147,6 @@ export class Buyer {
     return (
       RETRIABLE_CODES.has(code) || (code === 'NO_CODE' && status >= 500 && this.#options.retriesProxyErrors === true)
     );
-  }
-
-  #record(request: ReservationRequest, result: PurchaseResult): void {
-    const { userId, session, eventId, idempotencyKey, seatIds } = request;
-    const outcome = outcomeOf(result);
-    this.#journal?.write({
-      at: Date.now(),
-      userId,
-      sessionId: sessionIdOf(session),
-      eventId,
-      idempotencyKey,
-      request: 'reserve',
-      seatIds,
-      outcome,
-    });
   }
 }
 
@@ -192,6 +165,17 @@ export async function createSession(api: BookingApi): Promise<string> {
 /** The audit derives order ids from it. */
 export function sessionIdOf(session: string): string {
   return session.slice(0, session.indexOf('.'));
+}
+
+/** Returns the line of the journal for the response to an order. */
+export function reserveEntry(request: ReservationRequest, outcome: ReservationOutcome, at: number): JournalEntry {
+  const { userId, session, eventId, idempotencyKey, seatIds } = request;
+  return { at, userId, sessionId: sessionIdOf(session), eventId, idempotencyKey, request: 'reserve', seatIds, outcome };
+}
+
+/** What the lines of the journal about an accepted order have in common. */
+function entryOf({ orderId, request: { userId, eventId, idempotencyKey } }: Order) {
+  return { at: Date.now(), userId, eventId, idempotencyKey, orderId };
 }
 
 export function interpretResponse(

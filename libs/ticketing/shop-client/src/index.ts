@@ -10,6 +10,7 @@ export {
   outcomeOf,
   type Purchase,
   type PurchaseResult,
+  reserveEntry,
   sessionIdOf,
 } from './buyer.ts';
 export type { ListedRow } from './choose-seats.ts';

@@ -8,7 +8,7 @@ import {
   type NoResponse,
   type Order,
   outcomeOf,
-  sessionIdOf,
+  reserveEntry,
 } from '@seatlog/shop-client';
 import { reasonOf } from '../outcomes/failures.ts';
 import type { Profile } from './profiles.ts';
@@ -84,9 +84,7 @@ export class DirectBuyers {
     const outcome = outcomeOf(result);
     tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
     const hasFailed = this.#end(response, isLate);
-    const at = clock.now();
-    const sessionId = sessionIdOf(session);
-    journal.push({ userId, idempotencyKey: userId, eventId, at, sessionId, request: 'reserve', seatIds, outcome });
+    journal.push(reserveEntry(request, outcome, clock.now()));
     if (result.type !== 'accepted') return hasFailed;
     const isCancelled = type === 'cancel' ? await this.#cancel(api, result.order) : undefined;
     onAccepted(result.order, clock.monotonic() - scheduledAt, sentAt - scheduledAt, isCancelled);

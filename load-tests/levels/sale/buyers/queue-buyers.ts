@@ -9,6 +9,7 @@ import {
   type ListedRow,
   outcomeOf,
   type QueueVisit,
+  reserveEntry,
   retryTransient,
   seatIdsIn,
   sessionIdOf,
@@ -167,13 +168,12 @@ export class Crowd {
     const seatIds = seats.take(count);
     if (seatIds.length === 0) return null;
     this.#orders += 1;
-    const order = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds };
-    const request = { ...order, session, card };
+    const request = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds, session, card };
     const sentAt = clock.monotonic();
     const send = async () => {
       const response = await api.reserve(request);
       const outcome = outcomeOf(interpretResponse(request, response, clock.monotonic()));
-      journal.push({ ...order, request: 'reserve', at: clock.now(), sessionId: sessionIdOf(session), outcome });
+      journal.push(reserveEntry(request, outcome, clock.now()));
       return response;
     };
     const result = interpretResponse(request, await retryTransient(send, pause), clock.monotonic());
