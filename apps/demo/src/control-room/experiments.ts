@@ -1,7 +1,7 @@
 /** The guided experiments (L25): their questions, their steps, and what theory expects of each step. Pure. */
 import { priceOfAcksAll, STALL_MS } from '@seatlog/load-tests';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
-import type { Experiment, ExperimentId, ExperimentStep, SaleSettings } from '@seatlog/contracts';
+import type { Experiment, ExperimentStep, SaleSettings } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
 
 /** A measured rate agrees with theory within this share. */
@@ -22,16 +22,9 @@ export interface StepPlan extends Pick<ExperimentStep, 'name' | 'figure' | 'expe
   readonly storage?: { readonly usesLog: boolean; readonly stalls: boolean };
 }
 
-export interface ExperimentPlan {
-  readonly id: ExperimentId;
+export interface ExperimentPlan extends Pick<Experiment, 'id' | 'question' | 'expectation' | 'rate' | 'settings'> {
   readonly title: string;
-  readonly question: string;
-  readonly expectation: string;
   readonly brokers: number;
-  /** Buyers per second. */
-  readonly rate: number;
-  /** Those of the first step. */
-  readonly settings: SaleSettings;
   readonly steps: readonly StepPlan[];
   /** Gets the measured figure of each step, rounded. It is shown only if all of them agree with theory. */
   readonly answer: (figures: readonly number[], steps: readonly ExperimentStep[]) => string;

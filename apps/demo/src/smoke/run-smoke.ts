@@ -120,16 +120,12 @@ async function freeSeats(databaseUrl: string, eventId: string): Promise<readonly
   return seatIds.filter((seatId) => seatId.startsWith(`${eventId}:`) && !sold.has(seatId)).toSorted();
 }
 
-interface SmokeRun {
+interface SmokeRun extends Pick<SmokeSummary, 'seconds' | 'seed' | 'killed' | 'buyers'> {
   readonly report: AuditReport;
   readonly seatMapFailures: readonly string[];
   readonly journal: Journal;
   readonly taskRunner: TaskRunner;
   readonly latencies: Readonly<Record<'acceptMs' | 'confirmMs', LatencyHistogram>>;
-  readonly seconds: number;
-  readonly seed: number;
-  readonly killed: LeaderKill | null;
-  readonly buyers: number;
 }
 
 function summarize(outcome: SmokeRun): SmokeSummary {
