@@ -46,9 +46,8 @@ export async function mergeShards(
       .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as CheckedOrder))),
   );
   const settings = first.plan.cells[0]?.settings as Settings;
-  const ofOrders = outsideVerdict(orders);
   const ofSeatMaps = shards.flatMap(({ details }) => details.seatMapViolations);
-  const outside = { ...ofOrders, violations: [...ofOrders.violations, ...ofSeatMaps] };
+  const outside = outsideVerdict(orders, ofSeatMaps);
   const { lostOrderIds, acceptedAfterLeaving, ...checked } =
     stores === undefined
       ? outside

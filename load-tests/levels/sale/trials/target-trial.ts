@@ -162,9 +162,8 @@ export class TargetTrial implements Trial {
     const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
     const observedUntil = steadyNow();
     const journal = await this.#writeFiles(orders);
-    const ofOrders = outsideVerdict(orders);
     const seatMapViolations = await checkSeatMaps(orders, options);
-    const outside = { ...ofOrders, violations: [...ofOrders.violations, ...seatMapViolations] };
+    const outside = outsideVerdict(orders, seatMapViolations);
     const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
     if (stores !== undefined) onProgress('auditing the stores');
     const sale = { journal, settings: this.#settings, settleMs, signal };

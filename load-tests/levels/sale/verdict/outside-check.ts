@@ -99,7 +99,7 @@ async function checkSeatMap(eventId: string, seatIds: readonly string[], options
     const response = await api.seats(eventId);
     const sold = new Set(seatIdsIn(eventId, (response.body['rows'] ?? []) as readonly ListedRow[], 's'));
     const missing = seatIds.filter((seatId) => !sold.has(seatId));
-    if (missing.length === 0) break;
+    if (missing.length === 0) return [];
     if (performance.now() > deadline) {
       if (response.status !== 200)
         return [`The seat map cannot be read: ${explain(reasonOf(response) ?? '', response)}.`];
@@ -108,7 +108,6 @@ async function checkSeatMap(eventId: string, seatIds: readonly string[], options
     }
     await systemSleep(POLL_INTERVAL_MS, signal);
   }
-  return [];
 }
 
 /** Counts the orders whose buyers got no response, but whose seats are sold. */
@@ -126,7 +125,7 @@ export async function countLateOrders(
 }
 
 /** Pure. Never finds a lost order, because from outside it looks like one that is waiting in the log. */
-export function outsideVerdict(orders: readonly CheckedOrder[]): Checked {
+export function outsideVerdict(orders: readonly CheckedOrder[], seatMapViolations: readonly string[]): Checked {
   const outcome = (examples: readonly string[]): Outcome => ({
     found: examples.length,
     examined: orders.length,
@@ -150,6 +149,7 @@ export function outsideVerdict(orders: readonly CheckedOrder[]): Checked {
     violations: [
       ...(open.length === 0 ? [] : [notConfirmedSentence(open)]),
       ...(unknown.length === 0 ? [] : [`The status of ${unknown.length} orders cannot be read: ${problem}.`]),
+      ...seatMapViolations,
     ],
   };
 }
