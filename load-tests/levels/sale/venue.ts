@@ -25,6 +25,7 @@ const SEATS_PER_ROW = 50;
 const ROWS_PER_SECTION = 100;
 const SEATS_PER_SECTION = SEATS_PER_ROW * ROWS_PER_SECTION;
 const PRICE = 4_500;
+const NEVER = new Date('2999-05-18T19:30:00Z');
 
 /** Returns a venue with `seats` seats, plus one for the opening order. */
 export function createVenue(eventId: string, seats: number): Venue {
@@ -43,9 +44,8 @@ export function createVenue(eventId: string, seats: number): Venue {
     add(Math.floor(inSection / SEATS_PER_ROW), SEATS_PER_ROW);
     add(1, inSection % SEATS_PER_ROW);
   }
-  const startsAt = new Date('2999-05-18T19:30:00Z');
   const [openingSeatId = '', ...seatIds] = all;
-  return { event: { eventId, name: 'Load test', startsAt, currency: 'EUR', sections }, openingSeatId, seatIds };
+  return { event: { eventId, name: 'Load test', startsAt: NEVER, currency: 'EUR', sections }, openingSeatId, seatIds };
 }
 
 /** Returns the events of a sale in the order of their seats. */
@@ -81,8 +81,6 @@ function withLaterDates(
   const laterDates = Array.from({ length: dates - 1 }, (_, at) => create(`${first.event.eventId}-${at + 2}`, at + 1));
   return { ...first, laterDates, seatIds: [first, ...laterDates].flatMap(({ seatIds }) => seatIds) };
 }
-
-const NEVER = new Date('2999-05-18T19:30:00Z');
 
 /** Returns the hall of an event file as a test event with another id, which is on sale whatever its dates are. */
 function readVenue(file: string, eventId: string): Venue {
