@@ -7,6 +7,15 @@ export function toFileSystemError(operation: string, path: string, cause: unknow
   return new FileSystemError(code, operation, path, cause.message, { cause });
 }
 
+/** Runs a synchronous operation on a file, and throws its failure as a `FileSystemError`. */
+export function attempt<Result>(operation: string, path: string, action: () => Result): Result {
+  try {
+    return action();
+  } catch (cause) {
+    throw toFileSystemError(operation, path, cause);
+  }
+}
+
 export function hasCode(cause: unknown, code: string): boolean {
   return cause instanceof Error && 'code' in cause && cause.code === code;
 }

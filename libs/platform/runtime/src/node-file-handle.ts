@@ -1,6 +1,6 @@
 import * as fs from 'node:fs';
 import type { Completion, FileHandle, WriteCompletion } from './file-system.ts';
-import { toFileSystemError } from './node-errors.ts';
+import { attempt, toFileSystemError } from './node-errors.ts';
 
 /**
  * Writes up to this size are synchronous, because the thread pool would cost more than the write. Larger ones use the
@@ -13,26 +13,22 @@ const MAX_BUFFERS_PER_WRITE = 1024;
 
 export class NodeFileHandle implements FileHandle {
   readonly path: string;
-  readonly #descriptor: number;
+  readonly descriptor: number;
 
   constructor(path: string, descriptor: number) {
     this.path = path;
-    this.#descriptor = descriptor;
-  }
-
-  get descriptor(): number {
-    return this.#descriptor;
+    this.descriptor = descriptor;
   }
 
   size(): number {
-    return this.#attempt('fstat', () => fs.fstatSync(this.#descriptor).size);
+    return attempt('fstat', this.path, () => fs.fstatSync(this.descriptor).size);
   }
 
   read(buffer: Uint8Array, position: number, bufferOffset = 0, length = buffer.length - bufferOffset): number {
     let total = 0;
     try {
       while (total < length) {
-        const count = fs.readSync(this.#descriptor, buffer, bufferOffset + total, length - total, position + total);
+        const count = fs.readSync(this.descriptor, buffer, bufferOffset + total, length - total, position + total);
         if (count === 0) break;
         total += count;
       }
@@ -58,25 +54,25 @@ export class NodeFileHandle implements FileHandle {
   }
 
   writeNow(chunks: readonly Uint8Array[], position: number): void {
-    this.#attempt('write', () => this.#writeSync(chunks, position, { bytes: 0 }));
+    attempt('write', this.path, () => this.#writeSync(chunks, position, { bytes: 0 }));
   }
 
   truncate(size: number): void {
-    this.#attempt('truncate', () => fs.ftruncateSync(this.#descriptor, size));
+    attempt('truncate', this.path, () => fs.ftruncateSync(this.descriptor, size));
   }
 
   sync(done: Completion): void {
-    fs.fdatasync(this.#descriptor, (cause) => {
+    fs.fdatasync(this.descriptor, (cause) => {
       done(cause === null ? null : toFileSystemError('fdatasync', this.path, cause));
     });
   }
 
   syncNow(): void {
-    this.#attempt('fdatasync', () => fs.fdatasyncSync(this.#descriptor));
+    attempt('fdatasync', this.path, () => fs.fdatasyncSync(this.descriptor));
   }
 
   close(): void {
-    this.#attempt('close', () => fs.closeSync(this.#descriptor));
+    attempt('close', this.path, () => fs.closeSync(this.descriptor));
   }
 
   /** Loops, because on a full disk the system first returns a short count, and an error only for the next write. */
@@ -86,8 +82,8 @@ export class NodeFileHandle implements FileHandle {
       const only = rest.length === 1 ? rest[0] : undefined;
       const count =
         only === undefined
-          ? fs.writevSync(this.#descriptor, rest.slice(0, MAX_BUFFERS_PER_WRITE), position + written.bytes)
-          : fs.writeSync(this.#descriptor, only, 0, only.length, position + written.bytes);
+          ? fs.writevSync(this.descriptor, rest.slice(0, MAX_BUFFERS_PER_WRITE), position + written.bytes)
+          : fs.writeSync(this.descriptor, only, 0, only.length, position + written.bytes);
       written.bytes += count;
       rest = remainingChunks(rest, count);
     }
@@ -95,7 +91,7 @@ export class NodeFileHandle implements FileHandle {
 
   #writeAsync(chunks: readonly Uint8Array[], position: number, written: number, done: WriteCompletion): void {
     const part = chunks.length > MAX_BUFFERS_PER_WRITE ? chunks.slice(0, MAX_BUFFERS_PER_WRITE) : chunks;
-    fs.writev(this.#descriptor, part, position, (cause, count) => {
+    fs.writev(this.descriptor, part, position, (cause, count) => {
       if (cause !== null) {
         done(toFileSystemError('write', this.path, cause), written);
         return;
@@ -104,14 +100,6 @@ export class NodeFileHandle implements FileHandle {
       if (rest.length === 0) done(null, written + count);
       else this.#writeAsync(rest, position + count, written + count, done);
     });
-  }
-
-  #attempt<Result>(operation: string, action: () => Result): Result {
-    try {
-      return action();
-    } catch (cause) {
-      throw toFileSystemError(operation, this.path, cause);
-    }
   }
 }
 

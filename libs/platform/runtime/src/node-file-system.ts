@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { Completion, DirectoryEntry, EntryType, FileSystem, OpenMode } from './file-system.ts';
-import { toFileSystemError, hasCode } from './node-errors.ts';
+import { attempt, hasCode, toFileSystemError } from './node-errors.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { lockFile } from './node-file-lock.ts';
 
@@ -17,7 +17,7 @@ export const nodeFileSystem: FileSystem = {
   readFile: (file) => attempt('read', file, () => fs.readFileSync(file)),
   replaceFile(file, bytes) {
     attempt('replace', file, () => {
-      writeSynced(temporaryPath(file), bytes);
+      fs.writeFileSync(temporaryPath(file), bytes, { flush: true });
       fs.renameSync(temporaryPath(file), file);
       syncDirectoryNow(path.dirname(file));
     });
@@ -65,24 +65,12 @@ export const nodeFileSystem: FileSystem = {
 
 type NodeCompletion = (cause: NodeJS.ErrnoException | null) => void;
 
-function attempt<Result>(operation: string, file: string, action: () => Result): Result {
-  try {
-    return action();
-  } catch (cause) {
-    throw toFileSystemError(operation, file, cause);
-  }
-}
-
 function toNodeCompletion(operation: string, file: string, done: Completion): NodeCompletion {
   return (cause) => done(cause === null ? null : toFileSystemError(operation, file, cause));
 }
 
 function temporaryPath(file: string): string {
   return `${file}.tmp`;
-}
-
-function writeSynced(file: string, bytes: Uint8Array): void {
-  fs.writeFileSync(file, bytes, { flush: true });
 }
 
 function syncDirectoryNow(directory: string): void {
