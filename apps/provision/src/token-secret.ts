@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, linkSync, rmSync, writeFileSync } from 'node:fs';
+import { hasCode } from '@seatlog/runtime';
 
 const SECRET_BYTES = 32;
 
@@ -16,13 +17,9 @@ export function ensureTokenSecret(file: string, variable = 'TOKEN_SECRET'): bool
     linkSync(temporaryFile, file);
     return true;
   } catch (error) {
-    if (isFileExistsError(error)) return false;
+    if (hasCode(error, 'EEXIST')) return false;
     throw error;
   } finally {
     rmSync(temporaryFile, { force: true });
   }
-}
-
-function isFileExistsError(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'EEXIST';
 }

@@ -25,7 +25,7 @@ export type {
   StreamListener,
   TlsSettings,
 } from './network.ts';
-export { errorMessage } from './node-errors.ts';
+export { errorMessage, hasCode } from './node-errors.ts';
 export { remainingChunks } from './node-file-handle.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { OperationError } from './operation-error.ts';

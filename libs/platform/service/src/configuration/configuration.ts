@@ -1,4 +1,4 @@
-import { bareValue } from '@seatlog/runtime';
+import { bareValue, hasCode } from '@seatlog/runtime';
 import { createLogger } from '../logging/logger.ts';
 
 /**
@@ -56,7 +56,7 @@ const EXIT_CONFIGURATION = 78;
 
 /** Libraries validate some settings themselves, such as the Kafka client those for TLS and SASL. */
 export function exitCodeOf(error: unknown): number {
-  return error instanceof Error && 'code' in error && error.code === 'INVALID_CONFIGURATION' ? EXIT_CONFIGURATION : 1;
+  return hasCode(error, 'INVALID_CONFIGURATION') ? EXIT_CONFIGURATION : 1;
 }
 
 /** Reads the configuration from `process.env`. If it is invalid, logs the reason and exits with code 78. */
