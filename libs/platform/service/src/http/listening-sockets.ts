@@ -62,7 +62,7 @@ export class ListeningSockets {
 
   /** Closes all sockets but the one of Fastify, and resolves when their connections have ended. */
   async close(): Promise<void> {
-    await Promise.all(this.#extraServers.map(closeServer));
+    await Promise.all(this.#extraServers.map((server) => server[Symbol.asyncDispose]()));
   }
 }
 
@@ -71,9 +71,5 @@ async function assertPortIsFree({ port, host }: ListenAddress): Promise<void> {
   if (port === 0) return;
   const probe = createServer().listen({ port, host });
   await once(probe, 'listening');
-  await closeServer(probe);
-}
-
-function closeServer(server: Server): Promise<void> {
-  return new Promise((resolve) => server.close(() => resolve()));
+  await probe[Symbol.asyncDispose]();
 }
