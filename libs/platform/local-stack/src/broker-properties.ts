@@ -10,7 +10,7 @@ export interface BrokerPropertiesOptions {
   readonly voters: string;
   /** Number of brokers in the cluster. Default: the number of voters. */
   readonly brokers?: number;
-  /** Port that clients and other brokers connect to. Default: the port of the listener. */
+  /** Port that clients and other brokers connect to, such as that of a proxy. Default: the port of the listener. */
   readonly advertisedPort?: number;
   /** A listener of its own for the other brokers, which connect to `advertisedPort`. Default: none. */
   readonly replication?: { readonly port: number; readonly advertisedPort: number } | undefined;

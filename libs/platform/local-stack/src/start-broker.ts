@@ -4,12 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import {
-  brokerProperties,
-  type BrokerPropertiesOptions,
-  formatProperties,
-  type NodeRole,
-} from './broker-properties.ts';
+import { brokerProperties, type BrokerPropertiesOptions, formatProperties } from './broker-properties.ts';
 import { childEnvironment } from './child-environment.ts';
 import { portOrFree } from './free-port.ts';
 import { type ChildServer, childServer, StackProcess } from './managed-process.ts';
@@ -26,7 +21,8 @@ export interface LocalBrokerPorts {
   readonly http?: number;
 }
 
-export interface LocalBrokerOptions {
+export interface LocalBrokerOptions
+  extends Pick<BrokerPropertiesOptions, 'roles' | 'brokers' | 'clusterId' | 'advertisedPort' | 'replication'> {
   /** The log directory is `<dataDirectory>/<name>`, the properties file `<dataDirectory>/<name>.properties`. */
   readonly dataDirectory: string;
   /** Default 1. */
@@ -34,16 +30,8 @@ export interface LocalBrokerOptions {
   /** Default `broker-<nodeId>`. */
   readonly name?: string;
   readonly ports?: LocalBrokerPorts;
-  /** Default: both. */
-  readonly roles?: readonly NodeRole[];
   /** Value of `controller.quorum.voters`. Default: only this node. */
   readonly voters?: string;
-  /** Number of brokers in the cluster. Default: the number of voters. */
-  readonly brokers?: number;
-  readonly clusterId?: string;
-  /** Port of the proxy in front of the listener, if there is one. */
-  readonly advertisedPort?: number;
-  readonly replication?: BrokerPropertiesOptions['replication'];
   /** Kafka properties that override the generated ones. */
   readonly properties?: Readonly<Record<string, string>>;
   /** Options for Node.js itself. */
@@ -61,7 +49,7 @@ export interface BrokerServer extends ChildServer {
 }
 
 export async function startBroker(options: LocalBrokerOptions): Promise<BrokerServer> {
-  const { nodeId = 1 } = options;
+  const { nodeId = 1, advertisedPort } = options;
   const dataDirectory = resolve(options.dataDirectory);
   const name = options.name ?? `broker-${nodeId}`;
   mkdirSync(dataDirectory, { recursive: true });
@@ -70,18 +58,13 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
   const controller = await portOrFree(options.ports?.controller, `${name}'s controller`);
   const http = await portOrFree(options.ports?.http, `${name}'s HTTP`);
   const file = join(dataDirectory, `${name}.properties`);
-  const { roles, brokers, clusterId, advertisedPort } = options;
   const logDirectory = options.properties?.['log.dirs'] ?? join(dataDirectory, name);
   const properties = brokerProperties({
+    ...options,
     nodeId,
     ports: { kafka, controller, http },
     voters: options.voters ?? `${nodeId}@127.0.0.1:${controller}`,
     logDirectory,
-    replication: options.replication,
-    ...(roles === undefined ? {} : { roles }),
-    ...(brokers === undefined ? {} : { brokers }),
-    ...(clusterId === undefined ? {} : { clusterId }),
-    ...(advertisedPort === undefined ? {} : { advertisedPort }),
   });
   writeFileSync(file, formatProperties({ ...properties, ...options.properties }));
   const httpUrl = `http://127.0.0.1:${http}`;
