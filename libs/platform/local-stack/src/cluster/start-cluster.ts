@@ -65,19 +65,20 @@ export async function startCluster(options: LocalClusterOptions): Promise<LocalC
   const nodesWithPorts = await assignPorts(options);
   const faults = new NetworkFaults();
   const proxies: FaultProxy[] = [];
-  const servers: BrokerServer[] = [];
+  const started = new Map<NodePlan, ClusterNode>();
   const stop = async (): Promise<void> => {
-    await stopInOrder(servers, options.nodes);
+    await stopInOrder([...started.values()]);
     await Promise.all(proxies.map((proxy) => proxy.close()));
   };
   try {
     for (const node of nodesWithPorts) proxies.push(...(await startProxies(node, faults)));
-    await startAll(nodesWithPorts, { ...options, dataDirectory }, servers);
+    await startAll(nodesWithPorts, { ...options, dataDirectory }, started);
   } catch (error) {
     await stop();
     throw error;
   }
-  return createCluster(servers, options.nodes, { clusterId: resolveClusterId(options), faults, stop });
+  const nodes = options.nodes.flatMap((plan) => started.get(plan) ?? []);
+  return createCluster(nodes, { clusterId: resolveClusterId(options), faults, stop });
 }
 
 /** A single node generates its own cluster id. */
@@ -132,7 +133,7 @@ async function startProxies(
 async function startAll(
   nodesWithPorts: readonly NodeWithPorts[],
   options: LocalClusterOptions,
-  servers: BrokerServer[],
+  started: Map<NodePlan, ClusterNode>,
 ): Promise<void> {
   const { dataDirectory, properties, signal } = options;
   const clusterId = resolveClusterId(options);
@@ -159,7 +160,7 @@ async function startAll(
         properties: { ...properties, ...plan.properties },
         signal: AbortSignal.any(signals),
       });
-      servers.push(server);
+      started.set(plan, createNode(plan, server));
     }),
     (error) => failure.abort(error),
   );
@@ -169,22 +170,15 @@ function nameOf(plan: NodePlan): string {
   return isBroker(plan) ? `broker-${plan.nodeId}` : `controller-${plan.nodeId}`;
 }
 
-async function stopInOrder(servers: readonly BrokerServer[], plans: readonly NodePlan[]): Promise<void> {
-  const isVoter = (server: BrokerServer): boolean =>
-    plans.some((plan) => plan.nodeId === server.nodeId && isController(plan));
-  await Promise.all(servers.filter((server) => !isVoter(server)).map((server) => server.stop()));
-  await Promise.all(servers.filter(isVoter).map((server) => server.stop()));
+async function stopInOrder(nodes: readonly ClusterNode[]): Promise<void> {
+  await Promise.all(nodes.filter(({ plan }) => !isController(plan)).map(({ process }) => process.stop()));
+  await Promise.all(nodes.filter(({ plan }) => isController(plan)).map(({ process }) => process.stop()));
 }
 
 function createCluster(
-  servers: readonly BrokerServer[],
-  plans: readonly NodePlan[],
+  nodes: readonly ClusterNode[],
   rest: Pick<LocalCluster, 'clusterId' | 'faults' | 'stop'>,
 ): LocalCluster {
-  const nodes = plans.flatMap((plan) => {
-    const server = servers.find(({ nodeId }) => nodeId === plan.nodeId);
-    return server === undefined ? [] : [createNode(plan, server)];
-  });
   const node = (nodeId: number): ClusterNode => {
     const found = nodes.find((one) => one.nodeId === nodeId);
     if (found === undefined) throw new Error(`There is no node ${nodeId} in this cluster.`);
