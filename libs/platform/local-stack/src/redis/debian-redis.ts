@@ -8,7 +8,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { parseEnv, promisify } from 'node:util';
 import { acquireLock } from '../folder-lock.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { aptOptions, distributionSources, installedWithoutRedis } from './apt-options.ts';
@@ -122,14 +122,8 @@ function libraryFolders(copy: string): readonly string[] {
 }
 
 function thisDistribution(): Distribution {
-  const fields = new Map(
-    readFileSync('/etc/os-release', 'utf8')
-      .split('\n')
-      .map((line) => line.split('='))
-      .map(([key = '', ...value]) => [key, value.join('=').replaceAll('"', '')] as const),
-  );
+  const fields = parseEnv(readFileSync('/etc/os-release', 'utf8'));
   // A derived distribution such as Linux Mint has a codename of its own, but gets Redis from the sources of its base.
-  const codename =
-    fields.get('UBUNTU_CODENAME') ?? fields.get('DEBIAN_CODENAME') ?? fields.get('VERSION_CODENAME') ?? '';
-  return { id: fields.get('ID') ?? 'debian', release: fields.get('VERSION_ID') ?? codename, codename };
+  const codename = fields['UBUNTU_CODENAME'] ?? fields['DEBIAN_CODENAME'] ?? fields['VERSION_CODENAME'] ?? '';
+  return { id: fields['ID'] ?? 'debian', release: fields['VERSION_ID'] ?? codename, codename };
 }
