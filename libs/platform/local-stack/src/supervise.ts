@@ -4,7 +4,7 @@
  */
 import type { ManagedProcess, ProcessExit } from './managed-process.ts';
 import { takeAnnouncedRestart } from './overrides.ts';
-import { abortable, errorMessage } from '@seatlog/runtime';
+import { abortable, backoffMs, errorMessage } from '@seatlog/runtime';
 import type { StageProcess } from '@seatlog/view-contracts';
 
 const MIN_BACKOFF_MS = 100;
@@ -96,7 +96,7 @@ export class SupervisedProcess {
   async #keepRunning(stopping: AbortSignal, print: (line: string) => void): Promise<void> {
     const process = this.#process;
     const unlessStopping = (promise: Promise<unknown>) => abortable(promise, stopping).catch(() => undefined);
-    let backoffMs = MIN_BACKOFF_MS;
+    let crashes = 0;
     for (;;) {
       const runningSince = performance.now();
       const { code, signal } = await process.exited;
@@ -104,15 +104,15 @@ export class SupervisedProcess {
       this.#isPaused = false;
       this.#enter('down');
       // Code 0 follows an orderly shutdown, for example to load new code.
-      if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) backoffMs = MIN_BACKOFF_MS;
+      if (code === 0 || performance.now() - runningSince > STABLE_AFTER_MS) crashes = 0;
       if (!stopping.aborted && !this.#isExitRequested && !isAnnounced) {
         this.onCrash({ code, signal });
         print(`  ! ${process.name} exited (${signal ?? `code ${code}`}); restarting it. Log: ${process.logFile}`);
         const backoff = Promise.withResolvers<void>();
         this.#endBackoff = backoff.resolve;
-        setTimeout(backoff.resolve, backoffMs);
+        setTimeout(backoff.resolve, backoffMs(crashes, MIN_BACKOFF_MS, MAX_BACKOFF_MS));
         await unlessStopping(backoff.promise);
-        backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+        crashes += 1;
       }
       this.#isExitRequested = false;
       if (this.#startRequest !== null) await unlessStopping(this.#startRequest.promise);
