@@ -20,7 +20,6 @@ export type LocalStackErrorCode =
   | 'TEST_SERVICES_INVALID'
   | 'NO_CONTAINER_ENGINE'
   | 'NO_FREE_REDIS_DATABASE'
-  | 'STOPPED_WHILE_STARTING'
   | 'LOCK_NOT_FREE_IN_TIME';
 
 export interface LocalStackErrorOptions {
