@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OutboxRepository } from '@seatlog/booking-database';
-import { Counter, Gauge, Registry } from '@seatlog/service';
+import { addGauge, Counter, Gauge, Registry } from '@seatlog/service';
 
 @Injectable()
 export class OutboxMetrics {
@@ -20,17 +20,10 @@ export class OutboxMetrics {
       help: 'Age of the oldest message in the outbox',
       registers,
     });
-    registry.registerMetric(
-      new Gauge({
-        name: 'seatlog_outbox_messages',
-        help: 'Messages in the outbox',
-        registers: [],
-        async collect() {
-          const backlog = await outbox.outboxBacklog();
-          this.set(backlog.messages);
-          oldest.set(backlog.oldestAgeMs / 1000);
-        },
-      }),
-    );
+    addGauge(registry, 'seatlog_outbox_messages', 'Messages in the outbox', async () => {
+      const backlog = await outbox.outboxBacklog();
+      oldest.set(backlog.oldestAgeMs / 1000);
+      return backlog.messages;
+    });
   }
 }

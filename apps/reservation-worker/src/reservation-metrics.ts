@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { type Decision, reservationEvents } from '@seatlog/booking';
 import { KafkaConsumers } from '@seatlog/kafka-nest';
-import { Counter, Gauge, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
+import { addLabelledGauge, Counter, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
 
 const BATCH_BUCKETS = [1, 5, 10, 25, 50, 100, 250, 500, 1000];
 
@@ -65,20 +65,10 @@ export class ReservationMetrics {
       buckets: BATCH_BUCKETS,
       registers,
     });
-    registry.registerMetric(
-      new Gauge({
-        name: 'seatlog_consumer_lag',
-        help: 'Records behind the high watermark, by assigned partition',
-        labelNames: ['partition'],
-        registers: [],
-        collect() {
-          this.reset();
-          for (const { topic, partition, lag } of consumers.lag()) {
-            if (topic !== reservationEvents.name) continue;
-            if (lag !== null) this.set({ partition: String(partition) }, lag);
-          }
-        },
-      }),
-    );
+    const help = 'Records behind the high watermark, by assigned partition';
+    addLabelledGauge(registry, { name: 'seatlog_consumer_lag', help, labelNames: ['partition'] }, async () => {
+      const lags = consumers.lag().filter(({ topic }) => topic === reservationEvents.name);
+      return lags.flatMap(({ partition, lag }) => (lag === null ? [] : [[{ partition: String(partition) }, lag]]));
+    });
   }
 }

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Payment } from '@seatlog/booking';
 import { PaymentRepository, type SettledPayment } from '@seatlog/booking-database';
-import { Counter, Gauge, type Logger, Registry } from '@seatlog/service';
+import { addGauge, Counter, Gauge, type Logger, Registry } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 
 /** Their series start at 0, because Prometheus does not count the sample that creates a series as an increase. */
@@ -39,20 +39,13 @@ export class PaymentMetrics {
       help: 'Time since the oldest unsettled capture, cancellation or refund became due',
       registers,
     });
-    registry.registerMetric(
-      new Gauge({
-        name: 'seatlog_payments_due',
-        help: 'Payments with steps left',
-        registers: [],
-        async collect() {
-          // The other metrics do not need the database.
-          const backlog = await payments.paymentBacklog().catch(() => null);
-          if (backlog === null) return;
-          this.set(backlog.payments);
-          oldest.set(backlog.oldestAgeMs / 1000);
-        },
-      }),
-    );
+    addGauge(registry, 'seatlog_payments_due', 'Payments with steps left', async () => {
+      // The other metrics do not need the database.
+      const backlog = await payments.paymentBacklog().catch(() => null);
+      if (backlog === null) return null;
+      oldest.set(backlog.oldestAgeMs / 1000);
+      return backlog.payments;
+    });
   }
 
   /** Counts what a step has changed, and logs what went wrong. */
