@@ -4,7 +4,6 @@
  *
  * Exit codes: 0 success, 78 invalid environment, 1 failure or timeout.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { withPublicChecks } from '@seatlog/booking/public-shop';
 import { openDatabase } from '@seatlog/booking-database';
 import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
@@ -16,14 +15,13 @@ import {
   putEventsOnSale,
   readProvisioning,
 } from '@seatlog/provisioning';
-import { errorMessage, retry } from '@seatlog/runtime';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
 import { checkOwnServers } from './own-servers.ts';
 import { ProgressWatch } from './progress-watch.ts';
 import { staffLinks } from './staff-links.ts';
 import { ensureTokenSecret } from './token-secret.ts';
-import { isUnavailable } from './unavailable.ts';
+import { retryWhileUnavailable } from './unavailable.ts';
 
 const SERVICE = 'provision';
 /** Maximum time without progress, in addition to RETRY_FOR_MS. */
@@ -52,15 +50,8 @@ function keepChecking(): void {
 }
 
 function runStep<Result>(name: string, step: () => Promise<Result>): Promise<Result> {
-  return watch.run(name, () =>
-    retry(step, {
-      isTransient: (error) => isUnavailable(error) && watch.wait.waitedMs < configuration.RETRY_FOR_MS,
-      onRetry: (error, attempt) => logger.warn({ reason: errorMessage(error), attempt }, 'transient failure, retrying'),
-      signal: new AbortController().signal,
-      sleep: (ms) => sleep(ms),
-      random: Math.random,
-    }),
-  );
+  const hasTime = (): boolean => watch.wait.waitedMs < configuration.RETRY_FOR_MS;
+  return watch.run(name, () => retryWhileUnavailable(step, hasTime, logger));
 }
 
 function onProgress(progress: ApplyProgress): void {

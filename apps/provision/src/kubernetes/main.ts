@@ -3,11 +3,9 @@
  * steps, all of which are idempotent.
  */
 import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { errorMessage, retry } from '@seatlog/runtime';
 import { createLogger } from '@seatlog/service';
-import { isUnavailable } from '../unavailable.ts';
+import { retryWhileUnavailable } from '../unavailable.ts';
 import { setFirstReplicas } from './first-replicas.ts';
 import { createKafkaUsers, parseKafkaUsers } from './kafka-users.ts';
 import { apiOfPod } from './kubernetes-api.ts';
@@ -24,13 +22,8 @@ async function createUsers(): Promise<void> {
   await using client = createClient({ brokers: process.env['BROKERS'] ?? '', ...securityFromEnvironment(process.env) });
   // The brokers allow `admin` everything.
   const users = [...parseKafkaUsers(readFileSync(USERS_FILE, 'utf8')), { name: 'admin', acls: [] }];
-  await retry(() => createKafkaUsers(client.admin(), users, (name) => ensureLogin(api, name)), {
-    isTransient: (error) => isUnavailable(error) && performance.now() < RETRY_FOR_MS,
-    onRetry: (error, attempt) => logger.warn({ reason: errorMessage(error), attempt }, 'transient failure, retrying'),
-    signal: new AbortController().signal,
-    sleep: (ms) => sleep(ms),
-    random: Math.random,
-  });
+  const create = (): Promise<void> => createKafkaUsers(client.admin(), users, (name) => ensureLogin(api, name));
+  await retryWhileUnavailable(create, () => performance.now() < RETRY_FOR_MS, logger);
 }
 
 try {
