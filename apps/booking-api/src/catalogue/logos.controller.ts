@@ -3,6 +3,7 @@ import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { BookingProblem, eventIdSchema } from '@seatlog/booking';
 import { CatalogueRepository, isTransientDatabaseError, type StoredLogo } from '@seatlog/booking-database';
 import type { FastifyReply } from 'fastify';
+import { LRUCache } from 'lru-cache';
 import { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { CatalogueService } from './catalogue.service.ts';
@@ -18,8 +19,12 @@ const querySchema = z.object({
 @ApiTags('events')
 @Controller('events')
 export class LogosController {
-  /** By event id, oldest first. */
-  readonly #cache = new Map<string, { readonly logo: Promise<StoredLogo | null>; readonly expiresAt: number }>();
+  /** By event id. */
+  readonly #cache = new LRUCache<string, Promise<StoredLogo | null>>({
+    max: MAX_CACHED_LOGOS,
+    ttl: CACHE_MS,
+    memoMethod: (eventId) => this.repository.readLogo(eventId),
+  });
 
   constructor(
     private readonly catalogue: CatalogueService,
@@ -37,7 +42,7 @@ export class LogosController {
   ): Promise<Buffer> {
     // Throws for a made-up id, which must not reach the database. An event that is over keeps its logo, for its tickets.
     this.catalogue.saleTimesOf(eventId);
-    const logo = await this.#read(eventId).catch((cause: unknown) => {
+    const logo = await this.#cache.memo(eventId).catch((cause: unknown) => {
       throw isTransientDatabaseError(cause) ? new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause }) : cause;
     });
     if (logo === null) throw new BookingProblem('NOT_FOUND', `Event ${eventId} has no logo`);
@@ -46,15 +51,5 @@ export class LogosController {
       .header('x-content-type-options', 'nosniff')
       .header('cache-control', v === logo.digest ? 'public, max-age=31536000, immutable' : 'no-cache');
     return logo.bytes;
-  }
-
-  #read(eventId: string): Promise<StoredLogo | null> {
-    const cached = this.#cache.get(eventId);
-    if (cached !== undefined && performance.now() < cached.expiresAt) return cached.logo;
-    const logo = this.repository.readLogo(eventId);
-    this.#cache.delete(eventId);
-    this.#cache.set(eventId, { logo, expiresAt: performance.now() + CACHE_MS });
-    for (const id of [...this.#cache.keys()].slice(0, -MAX_CACHED_LOGOS)) this.#cache.delete(id);
-    return logo;
   }
 }
