@@ -9,7 +9,7 @@ const hallOf = (rows: number, perRow: number, section = 'A') =>
     plainSeat(EVENT, { section, row: `${Math.floor(index / perRow) + 1}`, number: (index % perRow) + 1, price: PRICE }),
   );
 
-const options = { maxReservations: 500, holdLimits: { MAX_HELD_SEATS_PER_SESSION: 4 } };
+const options = { maxReservations: 500, configuration: { MAX_HELD_SEATS_PER_SESSION: 4 } };
 const first = fixtureOfSuite(() => apiFixture(options));
 const apis = [first, fixtureOfSuite(() => apiFixture({ ...options, redisUrl: first.redisUrl }))] as const;
 beforeEach(() => {

@@ -13,8 +13,13 @@ const stored = fixtureOfSuite(databaseFixture);
 const api = fixtureOfSuite(async () => {
   await stored.database.updateTable('seats').set({ status: 'BLOCKED' }).where('id', '=', BLOCKED).execute();
   return apiFixture({
-    configuration: { DATABASE_URL: stored.url, OPERATOR_SECRET },
-    holdLimits: { MAX_SEATS_PER_SESSION: 6, MAX_HELD_SEATS_PER_ADDRESS: 6, MAX_SEATS_PER_CARD: 6 },
+    configuration: {
+      DATABASE_URL: stored.url,
+      OPERATOR_SECRET,
+      MAX_SEATS_PER_SESSION: 6,
+      MAX_HELD_SEATS_PER_ADDRESS: 6,
+      MAX_SEATS_PER_CARD: 6,
+    },
   });
 });
 beforeAll(() => {

@@ -12,7 +12,7 @@ const hall = Array.from({ length: 30 }, (_, index) =>
 );
 const firstSeats = (count: number) => hall.slice(0, count).map(({ seatId }) => seatId);
 
-const fixture = fixtureOfSuite(() => apiFixture({ holdLimits: { MAX_SEATS_PER_SESSION: 12 } }));
+const fixture = fixtureOfSuite(() => apiFixture({ configuration: { MAX_SEATS_PER_SESSION: 12 } }));
 beforeEach(() => fixture.reset());
 
 async function change(changes: Partial<CatalogueEvent>, seats = hall): Promise<void> {

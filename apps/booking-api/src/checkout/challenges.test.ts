@@ -14,7 +14,7 @@ describe('orders with a provider that has state, on two instances of the API', (
   beforeAll(async () => {
     // Only the search finds the payment of another card, which one test needs at once.
     provider = await startSimulator({ settings: { searchLagMs: 0 } });
-    first = await apiFixture({ gateway: provider.gateway, holdLimits: { MAX_SEATS_PER_CARD: 3 } });
+    first = await apiFixture({ gateway: provider.gateway, configuration: { MAX_SEATS_PER_CARD: 3 } });
     second = await apiFixture({ gateway: provider.gateway, redisUrl: first.redisUrl });
   });
   afterAll(async () => {

@@ -35,7 +35,7 @@ beforeAll(async () => {
   // With this draw, a change is executed before its server error.
   provider = await startSimulator({ random: () => 0.4 });
   send = provider.gateway.authorize.bind(provider.gateway);
-  first = await start({ maxReservations: 2, holdLimits: { MAX_SEATS_PER_CARD: 3 } });
+  first = await start({ maxReservations: 2, configuration: { MAX_SEATS_PER_CARD: 3 } });
   second = await start({ redisUrl: first.redisUrl });
 });
 afterAll(async () => {

@@ -5,8 +5,8 @@ import { apiFixture, EVENT, reserve, seat, seats as hall, sessionHeader, until }
 const SLOW_CARD = 'tok_slow_60000';
 
 it('T9: rejects further seats of a session or a card whose seats are not paid for', async () => {
-  const holdLimits = { MAX_HELD_SEATS_PER_SESSION: 2, MAX_HELD_SEATS_PER_CARD: 3 };
-  await using api = await apiFixture({ holdLimits, paymentTimeoutMs: 120_000 });
+  const configuration = { MAX_HELD_SEATS_PER_SESSION: 2, MAX_HELD_SEATS_PER_CARD: 3 };
+  await using api = await apiFixture({ configuration, paymentTimeoutMs: 120_000 });
   const { app, payments } = api;
   // Neither payment ends during the test.
   void reserve(app, { userId: 'ann', address: '192.0.2.1', seats: [seat(1), seat(2)], cardToken: SLOW_CARD });
@@ -25,7 +25,7 @@ it('T9: rejects further seats of a session or a card whose seats are not paid fo
 });
 
 it('T32: buyers at the address of a hoarder can still buy, and the hoarder locks no further seats', async () => {
-  const options = { holdLimits: { MAX_HELD_SEATS_PER_ADDRESS: 2 }, paymentTimeoutMs: 120_000 };
+  const options = { configuration: { MAX_HELD_SEATS_PER_ADDRESS: 2 }, paymentTimeoutMs: 120_000 };
   await using api = await apiFixture(options);
   const { app, payments, seatLock } = api;
   const address = '192.0.2.1';
@@ -55,7 +55,7 @@ it('T32: buyers at the address of a hoarder can still buy, and the hoarder locks
 });
 
 it('T31: limits the seats that a session or a card can buy, but not those of an address', async () => {
-  await using api = await apiFixture({ holdLimits: { MAX_SEATS_PER_SESSION: 2, MAX_SEATS_PER_CARD: 3 } });
+  await using api = await apiFixture({ configuration: { MAX_SEATS_PER_SESSION: 2, MAX_SEATS_PER_CARD: 3 } });
   const { app } = api;
   const buy = (userId: string, cardToken: string, ...numbers: readonly number[]) =>
     reserve(app, { userId, cardToken, key: `key-${numbers[0]}`, address: '192.0.2.1', seats: numbers.map(seat) });
@@ -93,7 +93,7 @@ it.each([{ MAX_HELD_SEATS_PER_ADDRESS: 3 }, { MAX_HELD_SEATS_PER_ADDRESS: 1, MAX
 );
 
 it('E16: keeps the client address of a real order, for the limit on its mails', async () => {
-  await using api = await apiFixture({ holdLimits: { MAX_HELD_SEATS_PER_ADDRESS: 48 } });
+  await using api = await apiFixture({ configuration: { MAX_HELD_SEATS_PER_ADDRESS: 48 } });
   const { app, repository, catalogue, seatLock } = api;
   repository.events = repository.events.map((event) => ({ ...event, test: false, revision: 2 }));
   await catalogue.refresh();

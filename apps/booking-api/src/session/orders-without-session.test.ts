@@ -81,7 +81,7 @@ describe('orders without a session', () => {
   });
 
   it('count towards the limits per card and address', async () => {
-    await using limited = await apiFixture({ holdLimits: { MAX_SEATS_PER_CARD: 1, MAX_HELD_SEATS_PER_ADDRESS: 1 } });
+    await using limited = await apiFixture({ configuration: { MAX_SEATS_PER_CARD: 1, MAX_HELD_SEATS_PER_ADDRESS: 1 } });
     const { app, publisher, payments } = limited;
     publisher.outcomes.push('unknown');
     await reserve(app, noSession);

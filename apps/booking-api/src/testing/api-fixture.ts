@@ -232,15 +232,6 @@ export interface ApiFixture extends AsyncDisposable {
   reset(): Promise<void>;
 }
 
-type HoldLimitSettings = Pick<
-  Configuration,
-  | 'MAX_HELD_SEATS_PER_SESSION'
-  | 'MAX_HELD_SEATS_PER_CARD'
-  | 'MAX_HELD_SEATS_PER_ADDRESS'
-  | 'MAX_SEATS_PER_SESSION'
-  | 'MAX_SEATS_PER_CARD'
->;
-
 export interface ApiFixtureOptions {
   readonly lockTtlMs?: number;
   readonly leaseMs?: number;
@@ -256,7 +247,6 @@ export interface ApiFixtureOptions {
   readonly gateway?: PaymentGateway;
   /** Redis of another fixture, for a second instance of the API. */
   readonly redisUrl?: string;
-  readonly holdLimits?: Partial<HoldLimitSettings>;
 }
 
 export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFixture> {
@@ -297,7 +287,6 @@ export async function apiFixture(options: ApiFixtureOptions = {}): Promise<ApiFi
     MAX_SEATS_PER_SESSION: 0,
     MAX_SEATS_PER_CARD: 0,
     CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
-    ...options.holdLimits,
     REQUEST_LEASE_MS: stuckAfterMs / 2,
     MAX_CONCURRENT_RESERVATIONS: options.maxReservations ?? 256,
     MAX_CONCURRENT_READS: 256,

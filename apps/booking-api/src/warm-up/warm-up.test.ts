@@ -23,10 +23,11 @@ it('F73: is ready only after its dry run, which leaves no order, payment, key or
       PUBLISH_TIMEOUT_MS: 100,
       REQUIRE_SESSION: true,
       STRIPE_SECRET_KEY: 'sk_test_1',
+      MAX_HELD_SEATS_PER_ADDRESS: 2,
+      MAX_SEATS_PER_SESSION: 2,
     },
     // As on a machine that stalls.
     paymentTimeoutMs: 1,
-    holdLimits: { MAX_HELD_SEATS_PER_ADDRESS: 2, MAX_SEATS_PER_SESSION: 2 },
   });
   const keys = async () => (await api.redis.keys('*')).toSorted();
   const before = await keys();
