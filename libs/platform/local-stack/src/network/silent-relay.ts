@@ -3,26 +3,22 @@
  * an end of the stream, while new connections reach the server as after a failover.
  */
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 
 export class SilentRelay implements AsyncDisposable {
   /** Where new connections go. Open ones stay with their server, as when a DNS name moves. */
   targetPort: number;
-  readonly #server: Server;
+  readonly #server = createServer((client) => this.#accept(client));
   readonly #sockets = new Set<Socket>();
   readonly #forwarding = new Set<Socket>();
 
-  private constructor(server: Server, targetPort: number) {
-    this.#server = server;
+  private constructor(targetPort: number) {
     this.targetPort = targetPort;
-    server.on('connection', (client) => this.#accept(client));
   }
 
   static async listen(targetPort: number): Promise<SilentRelay> {
-    const server = createServer();
-    const relay = new SilentRelay(server, targetPort);
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
+    const relay = new SilentRelay(targetPort);
+    await once(relay.#server.listen(0, '127.0.0.1'), 'listening');
     return relay;
   }
 
