@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
 import { defaultSettings, LoadWindow, ProduceWorkload, type Settings } from '@seatlog/load-tests';
 import { systemClock, systemTimers } from '@seatlog/runtime';
-import { startChild } from './broker/child.ts';
+import { startChild } from './runner/child.ts';
 import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';

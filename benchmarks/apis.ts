@@ -7,8 +7,8 @@
 import path from 'node:path';
 import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { repositoryRoot } from '@seatlog/local-stack';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
 import { callerPath } from './runner/parameters.ts';
+import { cpuNanoseconds } from './runner/process-cpu.ts';
 import { percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { inTurns, medians } from './runner/rounds.ts';

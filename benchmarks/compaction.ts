@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type KafkaClient, type Producer } from '@seatlog/kafka-client';
 import { startBrokerProcess } from './broker/broker-process.ts';
-import type { Child } from './broker/child.ts';
+import type { Child } from './runner/child.ts';
 import { MIB, printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';

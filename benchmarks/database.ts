@@ -8,9 +8,9 @@
 import { openDatabase, writeLedger } from '@seatlog/booking-database';
 import { query, startPostgres } from '@seatlog/local-stack';
 import { migrate } from '@seatlog/provisioning';
-import { timed } from './broker/process-cpu.ts';
 import { type Contender, type ContenderName, copy, singles, unnest } from './database/contenders.ts';
 import { toLedgerChanges, makeRows, type InsertedReservation } from './database/rows.ts';
+import { timed } from './runner/process-cpu.ts';
 import { median, percent, printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { afterWarmUp, medians } from './runner/rounds.ts';

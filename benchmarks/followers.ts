@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { cpuNanoseconds } from './runner/process-cpu.ts';
 import { printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { medians, repeat } from './runner/rounds.ts';

@@ -7,8 +7,8 @@
 import { join } from 'node:path';
 import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { createVenue, defaultSettings, startGenerator } from '@seatlog/load-tests';
-import { timed } from './broker/process-cpu.ts';
 import type { Peer, SeenRequest } from './generator/peers-main.ts';
+import { timed } from './runner/process-cpu.ts';
 import { printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { afterWarmUp, medians } from './runner/rounds.ts';

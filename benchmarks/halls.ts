@@ -11,10 +11,10 @@ import { parseEvent } from '@seatlog/event-files';
 import { putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
-import { peakResidentBytes, residentBytes } from './footprint/resident-memory.ts';
+import { cpuNanoseconds } from './runner/process-cpu.ts';
 import { MIB, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
+import { peakResidentBytes, residentBytes } from './runner/resident-memory.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const EVENT = 'stadium';

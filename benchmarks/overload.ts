@@ -8,7 +8,7 @@
  * their own, sends one order, and waits for up to ten seconds. The shop takes turns with the minimal sale, which gets the
  * same crowds, and shows what this machine allows.
  */
-import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { cpuNanoseconds } from './runner/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { limitCpu } from './sale/cpu-limit.ts';

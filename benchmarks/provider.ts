@@ -8,7 +8,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
-import { cpuNanoseconds } from './broker/process-cpu.ts';
+import { cpuNanoseconds } from './runner/process-cpu.ts';
 import { median, percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';

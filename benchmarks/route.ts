@@ -8,8 +8,8 @@
 import { createRequire } from 'node:module';
 import { signSession } from '@seatlog/booking';
 import { until } from '@seatlog/local-stack';
-import { timed } from './broker/process-cpu.ts';
 import { startRouteServers, type ServerUnderTest, TOKEN_SECRET } from './route/route-servers.ts';
+import { timed } from './runner/process-cpu.ts';
 import { median, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { afterWarmUp, medians } from './runner/rounds.ts';

@@ -12,7 +12,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { startChild } from './broker/child.ts';
+import { startChild } from './runner/child.ts';
 import { printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { inTurns } from './runner/rounds.ts';

@@ -5,8 +5,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
-import { startChild } from './broker/child.ts';
-import { timed } from './broker/process-cpu.ts';
+import { startChild } from './runner/child.ts';
+import { timed } from './runner/process-cpu.ts';
 import { median, printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { repeat } from './runner/rounds.ts';

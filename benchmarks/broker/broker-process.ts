@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { type Child, startChild } from './child.ts';
+import { type Child, startChild } from '../runner/child.ts';
 
 const MAIN = fileURLToPath(new URL('../../apps/broker/src/main.ts', import.meta.url));
 

@@ -3,10 +3,10 @@
  * of the same size.
  */
 import { apis, batchLastOffset, batchSizeInBytes, encodeRequest } from '@seatlog/kafka-protocol';
+import type { Child } from '../runner/child.ts';
+import { timed } from '../runner/process-cpu.ts';
 import { MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
-import type { Child } from './child.ts';
-import { timed } from './process-cpu.ts';
 import { RawClient } from '@seatlog/load-tests/instruments';
 import { makeBatch, responseSize, startBareServer } from './produce-comparison.ts';
 import { createTopic } from './topics.ts';

@@ -4,10 +4,10 @@
  * CPU time per MiB of batches.
  */
 import { apis, encodeRequest, ErrorCode, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
+import { type Child, startChild } from '../runner/child.ts';
+import { timed } from '../runner/process-cpu.ts';
 import { MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
-import { type Child, startChild } from './child.ts';
-import { timed } from './process-cpu.ts';
 import { RawClient } from '@seatlog/load-tests/instruments';
 import { assertRecordCount, createTopic, deleteTopic, waitForFileDeletion } from './topics.ts';
 

@@ -5,9 +5,9 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bareLoop, measureTime } from '../log/start-comparison.ts';
+import { peakResidentBytes, residentBytes } from '../runner/resident-memory.ts';
 import { createPartitions, loadBroker, peakOfBareServer } from './produce-load.ts';
 import { type ReadyProcess, startBareNode, startBrokerUntilReady, type StartTime } from './ready-process.ts';
-import { peakResidentBytes, residentBytes } from './resident-memory.ts';
 
 export const PARTITIONS = 1000;
 /** Smaller than Kafka's default segment size, so that the log has a single segment. */

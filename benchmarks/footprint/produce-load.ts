@@ -3,7 +3,7 @@ import { until } from '@seatlog/local-stack';
 import { makeBatch, makeFrame, pieceOf, responseSize, startBareServer } from '../broker/produce-comparison.ts';
 import { RawClient } from '@seatlog/load-tests/instruments';
 import { assertRecordCount, createTopic } from '../broker/topics.ts';
-import { peakResidentBytes } from './resident-memory.ts';
+import { peakResidentBytes } from '../runner/resident-memory.ts';
 
 export const RECORDS_PER_BATCH = 16;
 /** Maximum number of 64 KiB pieces in flight. */

@@ -3,8 +3,8 @@
  * minimal Node.js server.
  */
 import { startBrokerProcess } from '../broker/broker-process.ts';
-import { type Child, startChild } from '../broker/child.ts';
-import { cpuNanoseconds } from '../broker/process-cpu.ts';
+import { type Child, startChild } from '../runner/child.ts';
+import { cpuNanoseconds } from '../runner/process-cpu.ts';
 
 export interface StartTime {
   readonly wallMs: number;

@@ -5,7 +5,7 @@
 import { createVenue } from '@seatlog/load-tests';
 import { buildApps, localUrl, startApp, startBroker, startPostgres, startRedis } from '@seatlog/local-stack';
 import { createTicketingTopics, migrate, putOnSale } from '@seatlog/provisioning';
-import { startChild } from '../broker/child.ts';
+import { startChild } from '../runner/child.ts';
 
 export interface ServerUnderTest {
   readonly name: 'booking-api' | 'raw';

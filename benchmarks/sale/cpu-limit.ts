@@ -1,4 +1,4 @@
-import { cpuNanoseconds } from '../broker/process-cpu.ts';
+import { cpuNanoseconds } from '../runner/process-cpu.ts';
 
 const CHECK_INTERVAL_MS = 5;
 /** Unused time is kept for this long, like the quota of a container. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { timed } from '../broker/process-cpu.ts';
+import { timed } from '../runner/process-cpu.ts';
 import { type Sale, startSale } from '../sale/sale.ts';
 
 const VIEWERS = 1000;

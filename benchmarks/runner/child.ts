@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { StackProcess, until, wipeDataDirectory } from '@seatlog/local-stack';
-import { temporaryFolder } from '../runner/temporary-folder.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const START_TIMEOUT_MS = 60_000;
 /** Short, because some benchmarks measure the time of a start. */
