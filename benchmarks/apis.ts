@@ -8,7 +8,7 @@ import path from 'node:path';
 import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { callerPath } from './runner/parameters.ts';
-import { cpuNanoseconds } from './runner/process-cpu.ts';
+import { timed } from './runner/process-cpu.ts';
 import { percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { inTurns, medians } from './runner/rounds.ts';
@@ -48,11 +48,10 @@ async function sendOrders({ checkout, apis }: Shop): Promise<Figures> {
   const seats = SEATS + apis * WARM_UP_RATE * seconds;
   const sale = resources.use(await startSale({ checkout, apis, seats, settings: { connections: 256 * apis } }));
   const pids = apisOf(sale.pids);
-  const cpuMs = (): number => pids.reduce((sum, pid) => sum + cpuNanoseconds(pid) / 1e6, 0);
   const offer = async (rate: number, duration: number) => {
-    const before = cpuMs();
-    const { counts, sellingMs } = await sale.offer(Math.ceil(rate), duration);
-    return { accepted: (1000 * counts.acked) / sellingMs, quotaShare: (cpuMs() - before) / (sellingMs * cores * apis) };
+    const { result, cpuMicros } = await timed(pids, () => sale.offer(Math.ceil(rate), duration));
+    const { counts, sellingMs } = result;
+    return { accepted: (1000 * counts.acked) / sellingMs, quotaShare: cpuMicros / 1000 / (sellingMs * cores * apis) };
   };
   for (let step = 1; step < apis; step += 1) await offer(WARM_UP_RATE, seconds);
   const warm = await offer(WARM_UP_RATE, seconds);

@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type Producer } from '@seatlog/kafka-client';
 import { combinedNodes, startCluster } from '@seatlog/local-stack';
-import { cpuNanoseconds } from './runner/process-cpu.ts';
+import { cpuMsOf, ownCpuMs, timed } from './runner/process-cpu.ts';
 import { printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { medians, repeat } from './runner/rounds.ts';
@@ -23,8 +23,7 @@ const { seconds, partitions } = readArguments('followers');
 
 interface Contender {
   readonly producer: Producer;
-  /** Of all brokers together. */
-  readonly cpuMs: () => number;
+  readonly brokerPids: readonly number[];
   /** Resolves when the group has read so many further records. */
   readonly whenRead: (records: number) => Promise<void>;
 }
@@ -55,17 +54,13 @@ async function start(dataDirectory: string, count: number, resources: AsyncDispo
     Array.from({ length: count }, (_, partition) => ({ partition, value: 'x' })),
   );
   await whenRead(count);
-  return {
-    producer,
-    whenRead,
-    cpuMs: () => nodes.reduce((sum, node) => sum + cpuNanoseconds(node.process.pid), 0) / 1e6,
-  };
+  return { producer, whenRead, brokerPids: nodes.map((node) => node.process.pid) };
 }
 
 /** A turn lasts about a second. Each record waits for the one before it, so that no cluster gains from batches. */
-async function sendRecords({ producer, cpuMs, whenRead }: Contender, turn: number): Promise<RecordCost> {
-  const brokersBefore = cpuMs();
-  const clientBefore = process.cpuUsage();
+async function sendRecords({ producer, brokerPids, whenRead }: Contender, turn: number): Promise<RecordCost> {
+  const brokersBefore = cpuMsOf(brokerPids);
+  const clientBefore = ownCpuMs();
   for (let seat = 0; seat < RECORDS_PER_SECOND; seat += 1) {
     await Promise.all([
       producer.send({ topic: TOPIC, key: `${WARM_UP_TURNS + turn}-${seat}`, value: 'taken' }),
@@ -73,18 +68,13 @@ async function sendRecords({ producer, cpuMs, whenRead }: Contender, turn: numbe
     ]);
   }
   await whenRead(RECORDS_PER_SECOND);
-  const { user, system } = process.cpuUsage(clientBefore);
-  return {
-    brokersMs: (cpuMs() - brokersBefore) / RECORDS_PER_SECOND,
-    clientMs: (user + system) / 1000 / RECORDS_PER_SECOND,
-  };
+  const clientMs = (ownCpuMs() - clientBefore) / RECORDS_PER_SECOND;
+  return { brokersMs: (cpuMsOf(brokerPids) - brokersBefore) / RECORDS_PER_SECOND, clientMs };
 }
 
-async function percentPerBroker({ cpuMs }: Contender): Promise<number> {
-  const cpuBefore = cpuMs();
-  const startedAt = performance.now();
-  await sleep(seconds * 1000);
-  return (100 * (cpuMs() - cpuBefore)) / (performance.now() - startedAt) / BROKERS;
+async function percentPerBroker({ brokerPids }: Contender): Promise<number> {
+  const idle = await timed(brokerPids, () => sleep(seconds * 1000));
+  return (100 * idle.cpuMicros) / (1e6 * idle.seconds) / BROKERS;
 }
 
 function row(label: string, few: number, many: number): string[] {

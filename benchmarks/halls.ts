@@ -11,7 +11,7 @@ import { parseEvent } from '@seatlog/event-files';
 import { putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
-import { cpuNanoseconds } from './runner/process-cpu.ts';
+import { cpuMsOf } from './runner/process-cpu.ts';
 import { MIB, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { peakResidentBytes, residentBytes } from './runner/resident-memory.ts';
@@ -88,7 +88,7 @@ async function measure(seats: number) {
   await until(`${bookingApiUrl}/events/${EVENT}/seats?form=rows`);
   await until(`${apps['seat-projector']}/halls/${EVENT}/snapshot`);
   await until(`${apps['console']}/api/sale/${EVENT}`);
-  const startCpuSeconds = SERVICES.reduce((sum, name) => sum + cpuNanoseconds(pidOf(name)), 0) / 1e9;
+  const startCpuSeconds = cpuMsOf(SERVICES.map(pidOf)) / 1000;
 
   await sellAll(
     stack,
@@ -96,7 +96,7 @@ async function measure(seats: number) {
   );
   const sold = JSON.stringify({ log: seats, database: seats, lock: seats });
   await until(`${apps['console']}/api/sale/${EVENT}`, (body) => body.includes(sold));
-  const cpuBefore = cpuNanoseconds(pidOf('console'));
+  const cpuBefore = cpuMsOf([pidOf('console')]);
   const consoleBytes = await peakResidentBytes(pidOf('console'), async () => {
     const signal = AbortSignal.timeout(seconds * 1000);
     const { body, ok } = await fetch(`${apps['console']}/api/stream?watch=sale/${EVENT}&watch=audit`, { signal });
@@ -112,7 +112,7 @@ async function measure(seats: number) {
     apiMib: residentBytes(pidOf('booking-api')) / MIB,
     projectorMib: residentBytes(pidOf('seat-projector')) / MIB,
     consoleMib: consoleBytes / MIB,
-    backOfficePercent: (cpuNanoseconds(pidOf('console')) - cpuBefore) / 1e7 / seconds,
+    backOfficePercent: (cpuMsOf([pidOf('console')]) - cpuBefore) / 10 / seconds,
   };
 }
 

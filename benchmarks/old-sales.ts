@@ -10,8 +10,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { auditShop } from '@seatlog/audit';
 import { orderNumberOf } from '@seatlog/booking';
-import { CpuMeter } from '@seatlog/load-tests/instruments';
+import { CpuMeter, sum } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
+import { ownCpuMs, timed } from './runner/process-cpu.ts';
 import { median, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { residentBytes } from './runner/resident-memory.ts';
@@ -36,26 +37,20 @@ type Figures = Readonly<Record<string, number>>;
 const { orders, events, sold, rounds, keep } = readArguments('old-sales');
 
 /** Includes this process, which runs the audit. */
-async function cpuMsOf(sale: Sale, work: () => Promise<unknown>): Promise<number> {
+async function shopCpuMsOf(sale: Sale, work: () => Promise<unknown>): Promise<number> {
   const meter = new CpuMeter(() => sale.pids);
-  const own = process.cpuUsage();
+  const ownBefore = ownCpuMs();
   await work();
-  const { user, system } = process.cpuUsage(own);
-  return meter
-    .sample()
-    .values()
-    .reduce((sum, ms) => sum + ms, (user + system) / 1000);
+  return sum([ownCpuMs() - ownBefore, ...meter.sample().values()]);
 }
 
 function untilQuiet(sale: Sale): Promise<unknown> {
-  const isQuiet = async (): Promise<boolean> => (await cpuMsOf(sale, () => pause(1000))) < QUIET_CPU_MS;
+  const isQuiet = async (): Promise<boolean> => (await shopCpuMsOf(sale, () => pause(1000))) < QUIET_CPU_MS;
   return until('the shop is quiet', isQuiet, { timeoutMs: 600_000 });
 }
 
 async function msOf(work: () => Promise<unknown>): Promise<number> {
-  const startedAt = performance.now();
-  await work();
-  return performance.now() - startedAt;
+  return 1000 * (await timed([], work)).seconds;
 }
 
 async function askConsole({ endpoints }: Sale, route: string, body?: object): Promise<unknown> {
@@ -100,21 +95,23 @@ async function measureSearches(sale: Sale): Promise<Figures> {
 async function measureIdle(sale: Sale): Promise<Figures> {
   await pause(UNTIL_QUIET_MS);
   const minutes = (rounds * IDLE_SECONDS) / 60;
-  return { 'idle, CPU ms per minute': (await cpuMsOf(sale, () => pause(60_000 * minutes))) / minutes };
+  return { 'idle, CPU ms per minute': (await shopCpuMsOf(sale, () => pause(60_000 * minutes))) / minutes };
 }
 
 async function measureSelling(sale: Sale): Promise<Figures> {
   return {
     'an order, CPU µs': (await measureTurn(sale, RATE, SECONDS)).totalMicros,
-    'the back office, CPU ms': await cpuMsOf(sale, () => viewBackOffice(sale)),
-    'the audit of the event, CPU ms': await cpuMsOf(sale, () => auditShop(sale.endpoints, { eventId: sale.eventId })),
+    'the back office, CPU ms': await shopCpuMsOf(sale, () => viewBackOffice(sale)),
+    'the audit of the event, CPU ms': await shopCpuMsOf(sale, () =>
+      auditShop(sale.endpoints, { eventId: sale.eventId }),
+    ),
   };
 }
 
 async function measureStart(sale: Sale): Promise<Figures> {
   const services = Object.keys(sale.endpoints.apps);
   let readyMs = 0;
-  const cpuMs = await cpuMsOf(sale, async () => {
+  const cpuMs = await shopCpuMsOf(sale, async () => {
     readyMs = await msOf(() => sale.restart(services));
     await untilQuiet(sale);
   });

@@ -8,7 +8,7 @@
  * their own, sends one order, and waits for up to ten seconds. The shop takes turns with the minimal sale, which gets the
  * same crowds, and shows what this machine allows.
  */
-import { cpuNanoseconds } from './runner/process-cpu.ts';
+import { cpuMsOf } from './runner/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
@@ -41,10 +41,10 @@ await using sale = await startSale({
 const api = sale.pids.get('booking-api') ?? Number.NaN;
 
 async function measure(name: string, rate: number, duration: number) {
-  const cpuBefore = cpuNanoseconds(api);
+  const cpuBefore = cpuMsOf([api]);
   const { counts, beganAt, sellingMs, fromSchedule, series } = await sale.offer(Math.round(rate), duration);
   const acceptedPerSecond = (1000 * counts.acked) / sellingMs;
-  const cpuMs = (cpuNanoseconds(api) - cpuBefore) / 1e6;
+  const cpuMs = cpuMsOf([api]) - cpuBefore;
   const step = { name, beganAt, rate, acceptedPerSecond, p99Ms: fromSchedule.p99, cpuMs, counts, series };
   console.error(`${name}: accepted per second ${series.map(({ acked }) => acked).join(' ')}`);
   return step;

@@ -8,7 +8,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
-import { cpuNanoseconds } from './runner/process-cpu.ts';
+import { cpuMsOf } from './runner/process-cpu.ts';
 import { median, percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';
@@ -47,7 +47,7 @@ async function chooseSeats(sale: Sale): Promise<readonly number[]> {
 
 async function measureTurn(sale: Sale, latencyMs: number) {
   await configureSimulator(sale.endpoints.paymentSimulatorUrl ?? '', { latencyMs });
-  const cpuMs = (): number => cpuNanoseconds(sale.pids.get('payment-simulator') ?? Number.NaN) / 1e6;
+  const cpuMs = (): number => cpuMsOf([sale.pids.get('payment-simulator') ?? Number.NaN]);
   const cpuBefore = cpuMs();
   const offered = sale.offer(rate, seconds);
   const choices = await chooseSeats(sale);

@@ -4,7 +4,7 @@
  */
 import { startBrokerProcess } from '../broker/broker-process.ts';
 import { type Child, startChild } from '../runner/child.ts';
-import { cpuNanoseconds } from '../runner/process-cpu.ts';
+import { cpuMsOf } from '../runner/process-cpu.ts';
 
 export interface StartTime {
   readonly wallMs: number;
@@ -52,7 +52,7 @@ async function timeToReady(start: () => Promise<Child>): Promise<ReadyProcess> {
     const { status } = await fetch(`http://${String(child.announcement['http'])}/healthz`);
     const wallMs = performance.now() - startedAt;
     if (status !== 200) throw new Error(`/healthz returned ${status} after the process reported its port`);
-    return { ...child, start: { wallMs, cpuMs: cpuNanoseconds(child.processId) / 1e6 } };
+    return { ...child, start: { wallMs, cpuMs: cpuMsOf([child.processId]) } };
   } catch (error) {
     await child.stop();
     throw error;

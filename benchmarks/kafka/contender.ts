@@ -2,8 +2,10 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
+import { sum } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
-import { cpuNanoseconds } from '../runner/process-cpu.ts';
+import { cpuMsOf } from '../runner/process-cpu.ts';
+import { MIB } from '../runner/report.ts';
 import { residentBytes } from '../runner/resident-memory.ts';
 import { type Cluster, NODES } from './clusters.ts';
 import type { KafkaTools } from './kafka-tools.ts';
@@ -11,7 +13,7 @@ import { FILLING_PRODUCER, runWorkload, type ToolResult, type Workload, WORKLOAD
 
 const PARTITIONS = 6;
 /** A row that writes replaces its topic before it exceeds this size. */
-const MAX_TOPIC_BYTES = 512 * 2 ** 20;
+const MAX_TOPIC_BYTES = 512 * MIB;
 
 export interface Round extends ToolResult {
   /** Of all three brokers, per record. */
@@ -26,7 +28,6 @@ export interface Round extends ToolResult {
 
 /** A cluster with the one topic that the rounds use. */
 export class Contender {
-  readonly name: string;
   readonly #cluster: Cluster;
   readonly #tools: KafkaTools;
   readonly #folder: string;
@@ -35,7 +36,6 @@ export class Contender {
   #filledWith = 0;
 
   constructor(cluster: Cluster, tools: KafkaTools, folder: string) {
-    this.name = cluster.name;
     this.#cluster = cluster;
     this.#tools = tools;
     this.#folder = folder;
@@ -72,19 +72,19 @@ export class Contender {
     const isFull = workload.producer !== undefined && this.#topicBytes + writtenBytes(workload) > MAX_TOPIC_BYTES;
     if (workload.isFirstRead === true) await this.#fill(workload);
     else if (isFull) await this.#replaceTopic();
-    const compilers = (): number => this.#sum((processId) => cpuNanoseconds(processId, /^C[12] Compiler/));
-    const before = this.#sum(cpuNanoseconds);
+    const { processIds } = this.#cluster;
+    const compilers = (): number => cpuMsOf(processIds, /^C[12] Compiler/);
+    const before = cpuMsOf(processIds);
     const compilersBefore = compilers();
-    const tool = (): number =>
-      workload.usesKcat === true ? childrenCpuNanoseconds() : cpuNanoseconds(this.#tools.processId);
+    const tool = (): number => (workload.usesKcat === true ? childrenCpuMs() : cpuMsOf([this.#tools.processId]));
     const toolBefore = tool();
     const result = await this.#run(workload);
-    const toolCores = ((tool() - toolBefore) / 1e9) * (result.recordsPerSecond / workload.records);
+    const toolCores = ((tool() - toolBefore) / 1000) * (result.recordsPerSecond / workload.records);
     // With acks=1, the followers may still have work to do.
     if (workload.producer !== undefined) await this.#withClient((client) => this.#awaitFollowers(client));
-    const cpuMicros = (this.#sum(cpuNanoseconds) - before) / 1000 / workload.records;
-    const compilerMicros = (compilers() - compilersBefore) / 1000 / workload.records;
-    return { ...result, cpuMicros, compilerMicros, toolCores, memoryMiB: this.#sum(residentBytes) / 2 ** 20 };
+    const cpuMicros = (1000 * (cpuMsOf(processIds) - before)) / workload.records;
+    const compilerMicros = (1000 * (compilers() - compilersBefore)) / workload.records;
+    return { ...result, cpuMicros, compilerMicros, toolCores, memoryMiB: sum(processIds.map(residentBytes)) / MIB };
   }
 
   #run(workload: Workload): Promise<ToolResult> {
@@ -101,7 +101,7 @@ export class Contender {
       this.#topicBytes = 0;
       this.#filledWith = 0;
       const topic = { name: this.#topic, partitions: PARTITIONS, replicationFactor: NODES };
-      await until(`${this.name} creates a topic`, () => admin.createTopics([topic]).then(() => true), {
+      await until(`${this.#cluster.name} creates a topic`, () => admin.createTopics([topic]).then(() => true), {
         intervalMs: 500,
       });
       await this.#awaitFollowers(client);
@@ -118,10 +118,6 @@ export class Contender {
     await using client = createClient({ brokers: this.#cluster.bootstrap });
     await action(client);
   }
-
-  #sum(read: (processId: number) => number): number {
-    return this.#cluster.processIds.reduce((sum, processId) => sum + read(processId), 0);
-  }
 }
 
 function writtenBytes({ producer, records, recordBytes }: Workload): number {
@@ -129,7 +125,7 @@ function writtenBytes({ producer, records, recordBytes }: Workload): number {
 }
 
 /** Returns the CPU time of the child processes that have exited. The kernel counts it in ticks of 10 ms. */
-function childrenCpuNanoseconds(): number {
+function childrenCpuMs(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ') ?? [];
-  return (Number(fields[13]) + Number(fields[14])) * 1e7;
+  return (Number(fields[13]) + Number(fields[14])) * 10;
 }

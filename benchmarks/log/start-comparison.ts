@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { batchCrc, batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
+import { ownCpuMs } from '../runner/process-cpu.ts';
 import { median, MIB } from '../runner/report.ts';
 import { afterWarmUp, medians } from '../runner/rounds.ts';
 import { closeLog, fill, openLog, type OpenedLog, TOPIC } from './log-under-test.ts';
@@ -71,11 +72,11 @@ export async function recoveryComparison(
 }
 
 export function measureTime(action: () => void): Timing {
-  const before = process.cpuUsage();
+  const before = ownCpuMs();
   const start = performance.now();
   action();
-  const cpuUsage = process.cpuUsage(before);
-  return { wall: performance.now() - start, cpu: (cpuUsage.user + cpuUsage.system) / 1000 };
+  const cpu = ownCpuMs() - before;
+  return { wall: performance.now() - start, cpu };
 }
 
 async function timeRecovery(path: string): Promise<Timing> {

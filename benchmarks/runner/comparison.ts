@@ -3,6 +3,7 @@
  * ratios are medians of the ratios within a round, because rates from different times are not comparable. On a shared
  * machine, CPU time is more stable than the rate.
  */
+import { ownCpuMs } from './process-cpu.ts';
 import { median, table, thousands, times } from './report.ts';
 import { inTurns } from './rounds.ts';
 
@@ -67,7 +68,7 @@ export async function compare(comparison: Comparison, rounds: number): Promise<C
 let sink = 0;
 
 async function measure(subject: Subject, unitsPerCall: number): Promise<Measurement> {
-  const cpuBefore = process.cpuUsage();
+  const cpuBefore = ownCpuMs();
   const start = performance.now();
   let calls = 0;
   let elapsedMs = 0;
@@ -77,10 +78,10 @@ async function measure(subject: Subject, unitsPerCall: number): Promise<Measurem
     calls += 1;
     elapsedMs = performance.now() - start;
   }
-  const { user, system } = process.cpuUsage(cpuBefore);
+  const cpuMs = ownCpuMs() - cpuBefore;
   if (!Number.isFinite(sink)) throw new Error('a subject did not return a number');
   const units = calls * unitsPerCall;
-  return { rate: (units * 1000) / elapsedMs, cpu: (user + system) / units };
+  return { rate: (units * 1000) / elapsedMs, cpu: (1000 * cpuMs) / units };
 }
 
 export function formatComparison({ title, unit, rows }: ComparisonResult): string {

@@ -2,6 +2,7 @@
  * Measures one client with one shape in this process: `measured-run.ts <client> <shape> <brokers> <seconds> <acks>`.
  * Warms up for half of the time, then measures. Prints one line of JSON.
  */
+import { ownCpuMs } from '../runner/process-cpu.ts';
 import { kafkajsClient } from './kafkajs-client.ts';
 import { platformaticClient } from './platformatic-client.ts';
 import { seatlogClient } from './seatlog-client.ts';
@@ -21,7 +22,7 @@ class Stopwatch {
   readonly #warmUpMs: number;
   readonly #measureMs: number;
   #startedAt = performance.now();
-  #cpuAtStart = process.cpuUsage();
+  #cpuAtStart = ownCpuMs();
   #records = 0;
   #isWarm = false;
   readonly #sendMs: number[] = [];
@@ -37,7 +38,7 @@ class Stopwatch {
       if (elapsed < this.#warmUpMs) return false;
       this.#isWarm = true;
       this.#startedAt = performance.now();
-      this.#cpuAtStart = process.cpuUsage();
+      this.#cpuAtStart = ownCpuMs();
       return false;
     }
     this.#records += records;
@@ -49,15 +50,10 @@ class Stopwatch {
   }
 
   result(): RunResult {
-    const { user, system } = process.cpuUsage(this.#cpuAtStart);
+    const cpuMs = ownCpuMs() - this.#cpuAtStart;
     const ms = performance.now() - this.#startedAt;
     const p50 = this.#sendMs.toSorted((a, b) => a - b)[this.#sendMs.length >> 1];
-    return {
-      records: this.#records,
-      ms,
-      cpuMs: (user + system) / 1000,
-      p50Micros: p50 === undefined ? null : p50 * 1000,
-    };
+    return { records: this.#records, ms, cpuMs, p50Micros: p50 === undefined ? null : p50 * 1000 };
   }
 }
 
