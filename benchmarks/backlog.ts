@@ -14,12 +14,12 @@ import { reservationCreatedEvents, reservationEvents } from '@seatlog/booking';
 import { openDatabase } from '@seatlog/booking-database';
 import { backUp, slowDown } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
-import { CpuMeter } from '@seatlog/load-tests/instruments';
+import { CpuMeter, procNumber, sum } from '@seatlog/load-tests/instruments';
 import { query, startApp, until } from '@seatlog/local-stack';
 import { withThisOne } from './runner/parameters.ts';
-import { median, percent, printReport, table, thousands, times } from './runner/report.ts';
+import { percent, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-import { repeat, takeTurns } from './runner/rounds.ts';
+import { medianRatio, medians, repeat, takeTurns } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 import { type Sale, startSale } from './sale/sale.ts';
 
@@ -46,7 +46,7 @@ async function measureUntil(sale: Sale, workerPid: number, before: number, targe
   const startedAt = performance.now();
   process.kill(workerPid, 'SIGCONT');
   await until('all rows', async () => (await countRows(sale)) >= target, { intervalMs: 50, timeoutMs: 600_000 });
-  const cpuMs = [...meter.sample().values()].reduce((sum, ms) => sum + ms, 0);
+  const cpuMs = sum([...meter.sample().values()]);
   const count = target - before;
   return { perSecond: (1000 * count) / (performance.now() - startedAt), micros: (1000 * cpuMs) / count };
 }
@@ -101,7 +101,7 @@ async function replay(sale: Sale, restore: () => Promise<void>) {
   await until('the replay', async () => (await countRows(sale)) > restored, { intervalMs: 20 });
   const first = await countRows(sale);
   const speed = await measureUntil(sale, pid, first, target);
-  const workerMiB = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+  const workerMiB = (procNumber(`${pid}/status`, /VmHWM:\s+(\d+)/) ?? Number.NaN) / 1024;
   const progressLines = readFileSync(logFile, 'utf8').split('replaying').length - 1;
   return { records: target - restored, ...speed, workerMiB, progressLines };
 }
@@ -142,9 +142,8 @@ const turnsOf = (index: number) => drained.slice(rounds === 0 ? 0 : 1).flatMap((
 const ownTurns = turnsOf(0);
 const fast = subjects.map(({ name }, index) => ({
   name,
-  perSecond: median(turnsOf(index).map(({ perSecond }) => perSecond)),
-  micros: median(turnsOf(index).map(({ micros }) => micros)),
-  ratio: median(turnsOf(index).map(({ perSecond }, round) => (ownTurns[round]?.perSecond ?? 0) / perSecond)),
+  ...medians(turnsOf(index)),
+  ratio: medianRatio(ownTurns, turnsOf(index), ({ perSecond }) => perSecond),
 }));
 
 // The worker replays last, so it waits for the consumers of this service.
@@ -152,7 +151,7 @@ signal(own.sale, 'refund-notifier', 'SIGCONT');
 // Each replay gets a new process, so that its memory is not that of an earlier one.
 signal(own.sale, WORKER, 'SIGTERM');
 const replays = [await replay(own.sale, restoreLast), await replay(own.sale, restoreAll)];
-const usual = ownTurns.length / ownTurns.reduce((sum, { perSecond }) => sum + 1 / perSecond, 0);
+const usual = ownTurns.length / sum(ownTurns.map(({ perSecond }) => 1 / perSecond));
 
 printReport(
   `${table([

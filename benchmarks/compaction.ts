@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type KafkaClient, type Producer } from '@seatlog/kafka-client';
 import { startBrokerProcess } from './broker/broker-process.ts';
 import type { Child } from './runner/child.ts';
-import { MIB, printReport, table, thousands } from './runner/report.ts';
+import { MIB, percentile, printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
@@ -41,8 +41,7 @@ async function probe(producer: Producer, maxMs: number, isDone = () => false): P
     const sentAt = performance.now();
     latencies.push(producer.send({ topic: PROBE_TOPIC, value: 'probe' }).then(() => performance.now() - sentAt));
   }
-  const sorted = (await Promise.all(latencies)).sort((left, right) => left - right);
-  return sorted[Math.floor(0.99 * sorted.length)] ?? NaN;
+  return percentile(await Promise.all(latencies), 0.99) ?? NaN;
 }
 
 async function measureCleaning(broker: Child, client: KafkaClient, topic: string) {

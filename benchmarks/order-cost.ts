@@ -9,7 +9,7 @@
 import { withThisOne } from './runner/parameters.ts';
 import { median, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-import { inTurns } from './runner/rounds.ts';
+import { inTurns, medianRatio } from './runner/rounds.ts';
 import { measureTurn } from './sale/cost-per-order.ts';
 import { startSale } from './sale/sale.ts';
 import { readWorkCounts } from './sale/work-counts.ts';
@@ -42,7 +42,7 @@ const results = subjects.map(({ name, turns }, index) => {
     name,
     micros: Object.fromEntries(names.map((each) => [each, median(turns.map(({ micros }) => micros.get(each) ?? 0))])),
     total: median(turns.map(({ totalMicros }) => totalMicros)),
-    ratio: median(turns.map(({ totalMicros }, round) => (own[round]?.totalMicros ?? Number.NaN) / totalMicros)),
+    ratio: medianRatio(own, turns, ({ totalMicros }) => totalMicros),
     acceptedPerSecond: median(turns.map(({ acceptedPerSecond }) => acceptedPerSecond)),
     p50Ms: median(turns.map(({ p50Ms }) => p50Ms)),
     p99Ms: median(turns.map(({ p99Ms }) => p99Ms)),

@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { configureSimulator, readSimulator } from '@seatlog/payments';
 import { BookingApi } from '@seatlog/shop-client';
 import { cpuMsOf } from './runner/process-cpu.ts';
-import { median, percent, printReport, table, times } from './runner/report.ts';
+import { median, percent, percentile, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { type Sale, type SaleOptions, startSale } from './sale/sale.ts';
 
@@ -27,7 +27,7 @@ const STEADY = { from: 0.2, to: 0.8 };
 const { parts, rate, seconds, buyers } = readArguments('provider');
 const isSelected = (part: (typeof parts)[number]): boolean => parts.length === 0 || parts.includes(part);
 
-/** Changes a basket while orders both arrive and complete, with either provider. Returns the sorted latencies, with Infinity for a failure. */
+/** Changes a basket while orders both arrive and complete, with either provider. Returns the latencies, with Infinity for a failure. */
 async function chooseSeats(sale: Sale): Promise<readonly number[]> {
   const api = new BookingApi(sale.endpoints.bookingApiUrl, 1);
   const session = String((await api.createSession()).body['session']);
@@ -42,7 +42,7 @@ async function chooseSeats(sale: Sale): Promise<readonly number[]> {
   } while (performance.now() < end);
   await api.putBasket(session, sale.eventId, []);
   await api.close();
-  return latencies.sort((a, b) => a - b);
+  return latencies;
 }
 
 async function measureTurn(sale: Sale, latencyMs: number) {
@@ -58,7 +58,7 @@ async function measureTurn(sale: Sale, latencyMs: number) {
     acceptedPerSecond: counts.acked / Math.max(seconds, (endedAt - beganAt - latencyMs) / 1000),
     orderP99Ms: fromSchedule.p99,
     choiceP50Ms: median(choices),
-    choiceP95Ms: choices[Math.floor(choices.length * 0.95)] ?? Number.NaN,
+    choiceP95Ms: percentile(choices, 0.95) ?? Number.NaN,
     providerCpuMsPerOrder: (cpuMs() - cpuBefore) / counts.acked,
   };
 }
@@ -66,8 +66,7 @@ async function measureTurn(sale: Sale, latencyMs: number) {
 async function measureLatency() {
   const seats = Math.ceil(1.2 * rate * seconds * TURNS.length);
   await using sale = await startSale({ seats, spareSeats: 2, paymentSimulator: {} });
-  const turns = [];
-  for (const latencyMs of TURNS) turns.push(await measureTurn(sale, latencyMs));
+  const turns = await Array.fromAsync(TURNS, (latencyMs) => measureTurn(sale, latencyMs));
   const measured = turns.slice(1);
   const ratioOf = (figure: 'acceptedPerSecond' | 'choiceP50Ms'): number => {
     const at = (ms: number) => median(measured.filter(({ latencyMs }) => latencyMs === ms).map((turn) => turn[figure]));

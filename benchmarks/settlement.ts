@@ -122,8 +122,7 @@ async function measure(part: string) {
   return { part, orders, requests, perSecond, limit, share: perSecond / limit, violations: violations.length };
 }
 
-const results = [];
-for (const part of parts) results.push(await measure(part));
+const results = await Array.fromAsync(parts, measure);
 const lines = results.map(({ part, orders, requests, perSecond, limit, share, violations }) => [
   part,
   ...[orders, requests].map(String),

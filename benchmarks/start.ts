@@ -8,7 +8,7 @@ import path from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { median, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-import { inTurns } from './runner/rounds.ts';
+import { inTurns, medianRatio } from './runner/rounds.ts';
 import { temporaryFolder } from './runner/temporary-folder.ts';
 
 const MAX_UP_SECONDS = 5;
@@ -60,8 +60,7 @@ const measured = await inTurns(commands, rounds, ({ args }) => secondsUntilReady
 const subjects = measured.map(({ name, turns }) => ({ name, seconds: turns }));
 
 const [, demo, otherDemo = null] = subjects;
-const ratio =
-  otherDemo && median(otherDemo.seconds.map((seconds, round) => (demo?.seconds[round] ?? Number.NaN) / seconds));
+const ratio = otherDemo && medianRatio(demo?.seconds ?? [], otherDemo.seconds, (seconds) => seconds);
 const rows = subjects.map(({ name, seconds }) => [
   name,
   ...[median(seconds), Math.min(...seconds), Math.max(...seconds)].map((value) => value.toFixed(1)),

@@ -5,7 +5,7 @@
  */
 import { ownCpuMs } from './process-cpu.ts';
 import { median, table, thousands, times } from './report.ts';
-import { inTurns } from './rounds.ts';
+import { inTurns, medianRatio } from './rounds.ts';
 
 export interface Subject {
   readonly name: string;
@@ -58,8 +58,8 @@ export async function compare(comparison: Comparison, rounds: number): Promise<C
       rate: median(rates),
       spread: [Math.min(...rates), Math.max(...rates)],
       cpuMicrosPerUnit: median(own.map(({ cpu }) => cpu)),
-      rateOfFirst: median(own.map(({ rate }, round) => (first[round]?.rate ?? Number.NaN) / rate)),
-      cpuOfFirst: median(own.map(({ cpu }, round) => (first[round]?.cpu ?? Number.NaN) / cpu)),
+      rateOfFirst: medianRatio(first, own, ({ rate }) => rate),
+      cpuOfFirst: medianRatio(first, own, ({ cpu }) => cpu),
     };
   });
   return { title, unit, rows };

@@ -50,3 +50,8 @@ export function medians<Figures extends Record<keyof Figures, number>>(rounds: r
   const names = Object.keys(rounds[0] ?? {}) as (keyof Figures)[];
   return Object.fromEntries(names.map((name) => [name, median(rounds.map((round) => round[name]))])) as Figures;
 }
+
+/** Divides a figure of the first subject by that of the other one in each round, and returns the median. */
+export function medianRatio<Turn>(first: readonly Turn[], other: readonly Turn[], figure: (turn: Turn) => number) {
+  return median(other.map((turn, round) => figure(first[round] as Turn) / figure(turn)));
+}

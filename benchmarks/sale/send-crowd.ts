@@ -1,6 +1,7 @@
 /** One crowd of buyers, who arrive at a constant rate whether or not the earlier ones have their responses. */
 import { arrivalSchedule, OpenArrivals } from '@seatlog/load-tests/instruments';
 import { systemClock, systemTimers } from '@seatlog/runtime';
+import { percentile } from '../runner/report.ts';
 
 export interface CrowdResult {
   readonly offeredPerSecond: number;
@@ -41,8 +42,7 @@ export async function sendCrowd(
     start: ({ scheduledAt }) => buy(scheduledAt),
     onDropped: () => (noResponse += 1),
   }).run();
-  waits.sort((one, other) => one - other);
-  const [p50 = 0, p99 = 0] = [0.5, 0.99].map((share) => waits[Math.floor(share * waits.length)]);
+  const [p50 = 0, p99 = 0] = [0.5, 0.99].map((share) => percentile(waits, share));
   const acceptedPerSecond = (1000 * accepted) / sellingMs;
   return { offeredPerSecond: rate, acceptedPerSecond, accepted, noResponse, waitMs: { p50, p99 } };
 }
