@@ -4,16 +4,13 @@
  * All files are in the temporary directory and in the page cache, so reads and recovery measure the processor and not
  * the disk. Prints a table and a JSON line.
  */
-import { rmSync } from 'node:fs';
-import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
+import { type ComparisonResult, formatComparison } from './runner/comparison.ts';
 import { logOutput } from './deprecated.ts';
-import { appendComparison, type AppendShape, type PreparedComparison } from './log/append-comparison.ts';
-import { closeLog } from './log/log-under-test.ts';
-import { readComparison } from './log/read-comparison.ts';
+import { type AppendShape, compareAppends } from './log/append-comparison.ts';
+import { compareReads } from './log/read-comparison.ts';
 import { cleanOpen, type CleanOpenResult, recoveryComparison, type RecoveryResult } from './log/start-comparison.ts';
 import { MIB, percent, printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-import { temporaryFolder } from './runner/temporary-folder.ts';
 
 export interface LogReport {
   readonly benchmark: 'log';
@@ -37,29 +34,17 @@ const APPENDS: readonly AppendShape[] = [
 ];
 
 async function run(rounds: number): Promise<LogReport> {
-  using folder = temporaryFolder('log-benchmark');
-  const directory = folder.path;
-  const comparisons: ComparisonResult[] = [];
-  const measure = async ({ comparison, log, dispose }: PreparedComparison): Promise<void> => {
-    comparisons.push(await compare(comparison, rounds));
-    await closeLog(log);
-    dispose();
-    rmSync(log.directory.path, { recursive: true });
-  };
-  for (const shape of APPENDS) await measure(appendComparison(directory, shape));
+  const comparisons = await Array.fromAsync(APPENDS, (shape) => compareAppends(shape, rounds));
   for (const batchBytes of [KIB, 16 * KIB, 256 * KIB]) {
-    await measure(await readComparison(directory, batchBytes, 'memory'));
-    await measure(await readComparison(directory, batchBytes, 'files'));
+    comparisons.push(await compareReads(batchBytes, 'memory', rounds));
+    comparisons.push(await compareReads(batchBytes, 'files', rounds));
   }
   const recoveries = [
-    await recoveryComparison(directory, 256, KIB, rounds),
-    await recoveryComparison(directory, 256, KIB, rounds, true),
-    await recoveryComparison(directory, 256, 16 * KIB, rounds),
+    await recoveryComparison(256, KIB, rounds),
+    await recoveryComparison(256, KIB, rounds, true),
+    await recoveryComparison(256, 16 * KIB, rounds),
   ];
-  const cleanOpens = [
-    await cleanOpen(directory, 1024, 1024 * MIB, rounds),
-    await cleanOpen(directory, 1024, 16 * MIB, rounds),
-  ];
+  const cleanOpens = [await cleanOpen(1024, 1024 * MIB, rounds), await cleanOpen(1024, 16 * MIB, rounds)];
   return { benchmark: 'log', node: process.version, rounds, comparisons, recoveries, cleanOpens };
 }
 

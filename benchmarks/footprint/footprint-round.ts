@@ -4,6 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { firstSegment } from '../log/log-under-test.ts';
 import { bareLoop, measureTime } from '../log/start-comparison.ts';
 import { peakResidentBytes, residentBytes } from '../runner/resident-memory.ts';
 import { createPartitions, loadBroker, peakOfBareServer } from './produce-load.ts';
@@ -41,7 +42,7 @@ export async function measureRound(directory: string): Promise<Footprint> {
   try {
     const loaded = await measureLoad(large);
     const killed = await startAndStop(() => startBrokerUntilReady(large, 'killed'));
-    const loop = measureTime(() => bareLoop(`${large}/log/${loaded.topic}-0/${'0'.repeat(20)}.log`));
+    const loop = measureTime(() => bareLoop(firstSegment(`${large}/log`, loaded.topic)));
     const stopped = await startAndStop(() => startBrokerUntilReady(large, 'stopped'));
     return {
       start: {

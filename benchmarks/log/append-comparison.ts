@@ -1,7 +1,8 @@
 import * as fs from 'node:fs';
 import type { PartitionLog } from '@seatlog/commit-log';
-import type { Comparison, Subject } from '../runner/comparison.ts';
-import { appendAll, fillerBatch, openLog, type OpenedLog } from './log-under-test.ts';
+import { compare, type ComparisonResult, type Subject } from '../runner/comparison.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
+import { appendAll, fillerBatch, openLog } from './log-under-test.ts';
 
 const KIB = 1024;
 /** Kafka's default, so that the log rarely rolls during a measurement. */
@@ -13,18 +14,13 @@ export interface AppendShape {
   readonly durability: 'page cache' | 'fdatasync before ack';
 }
 
-export interface PreparedComparison {
-  readonly comparison: Comparison;
-  readonly log: OpenedLog;
-  readonly dispose: () => void;
-}
-
-export function appendComparison(directory: string, shape: AppendShape): PreparedComparison {
+export async function compareAppends(shape: AppendShape, rounds: number): Promise<ComparisonResult> {
   const { batchBytes, batchesPerTurn, durability } = shape;
   const synced = durability === 'fdatasync before ack';
   const batches = Array.from({ length: batchesPerTurn }, () => fillerBatch(batchBytes));
-  const name = `${batchBytes}-${batchesPerTurn}-${synced ? 'synced' : 'cached'}`;
-  const opened = openLog(`${directory}/append-${name}`, {
+  using folder = temporaryFolder('log-append');
+  using raw = new RotatingFile(`${folder.path}/raw`);
+  await using opened = openLog(`${folder.path}/log`, {
     config: {
       segmentBytes: SEGMENT_BYTES,
       retentionBytes: SEGMENT_BYTES,
@@ -32,17 +28,9 @@ export function appendComparison(directory: string, shape: AppendShape): Prepare
       flushMessages: synced ? 1 : Number.POSITIVE_INFINITY,
     },
   });
-  const raw = new RotatingFile(`${directory}/raw-${name}`, SEGMENT_BYTES);
-  return {
-    comparison: {
-      title: `append ${batchesPerTurn} x ${batchBytes / KIB} KiB per turn, ${durability}`,
-      unitsPerCall: (batchBytes * batchesPerTurn) / 1e6,
-      unit: 'MB',
-      subjects: [logSubject(opened.log, batches), ...rawSubjects(raw, batches, synced)],
-    },
-    log: opened,
-    dispose: () => raw.remove(),
-  };
+  const title = `append ${batchesPerTurn} x ${batchBytes / KIB} KiB per turn, ${durability}`;
+  const subjects = [logSubject(opened.log, batches), ...rawSubjects(raw, batches, synced)];
+  return await compare({ title, unitsPerCall: (batchBytes * batchesPerTurn) / 1e6, unit: 'MB', subjects }, rounds);
 }
 
 function logSubject(log: PartitionLog, batches: readonly Uint8Array[]): Subject {
@@ -72,21 +60,19 @@ function rawSubjects(file: RotatingFile, batches: readonly Uint8Array[], synced:
   ];
 }
 
-/** File that is replaced at a size limit, so that all pages are new. */
-class RotatingFile {
+/** File that is replaced at the size of a segment, so that all pages are new. */
+class RotatingFile implements Disposable {
   readonly #path: string;
-  readonly #limit: number;
   #descriptor: number;
   #position = 0;
 
-  constructor(path: string, limit: number) {
+  constructor(path: string) {
     this.#path = path;
-    this.#limit = limit;
     this.#descriptor = fs.openSync(path, 'w');
   }
 
   write(chunks: readonly Uint8Array[]): number {
-    if (this.#position > this.#limit) this.#rotate();
+    if (this.#position > SEGMENT_BYTES) this.#rotate();
     this.#position += fs.writevSync(this.#descriptor, chunks, this.#position);
     return this.#position;
   }
@@ -96,7 +82,7 @@ class RotatingFile {
   }
 
   writeInPool(chunks: readonly Uint8Array[]): Promise<number> {
-    if (this.#position > this.#limit) this.#rotate();
+    if (this.#position > SEGMENT_BYTES) this.#rotate();
     return new Promise((resolve, reject) => {
       fs.writev(this.#descriptor, chunks, this.#position, (error, written) => {
         this.#position += written;
@@ -115,9 +101,8 @@ class RotatingFile {
     });
   }
 
-  remove(): void {
+  [Symbol.dispose](): void {
     fs.closeSync(this.#descriptor);
-    fs.unlinkSync(this.#path);
   }
 
   /** Syncs the full file in the background and removes it, as the log does with its segments. */

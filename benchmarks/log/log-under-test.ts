@@ -1,19 +1,14 @@
-import {
-  DEFAULT_LOG_CONFIG,
-  type LogConfig,
-  type LogDirectory,
-  openLogDirectory,
-  type PartitionLog,
-} from '@seatlog/commit-log';
-import { computeBatchCrc } from '@seatlog/kafka-protocol';
+import { DEFAULT_LOG_CONFIG, type LogConfig, openLogDirectory, type PartitionLog } from '@seatlog/commit-log';
+import { updateBatchCrc } from '@seatlog/kafka-protocol';
 import { nodeFileSystem, systemClock, systemRandom, systemTimers, systemTurns } from '@seatlog/runtime';
+import { MIB } from '../runner/report.ts';
 
-export const TOPIC = 'benchmark';
+const TOPIC = 'benchmark';
 const NODE_ID = 1;
 const CLUSTER_ID = 'c2VhdGxvZy1iZW5jaG1hcg';
 
-export interface OpenedLog {
-  readonly directory: LogDirectory;
+/** Disposal is a clean shutdown. */
+export interface OpenedLog extends AsyncDisposable {
   readonly log: PartitionLog;
 }
 
@@ -41,13 +36,16 @@ export function openLog(path: string, options: OpenOptions = {}): OpenedLog {
     listener: { logEndOffsetAdvanced: (log) => log.updateHighWatermark(log.logEndOffset) },
   });
   const log = directory.load(TOPIC, 0, config) ?? directory.create(TOPIC, 0, { topicId: null, config });
-  return { directory, log };
+  const close = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      directory.close({ brokerEpoch: -1 }, (error) => (error === null ? resolve() : reject(error)));
+    });
+  return { log, [Symbol.asyncDispose]: close };
 }
 
-export function closeLog({ directory }: OpenedLog): Promise<void> {
-  return new Promise((resolve, reject) => {
-    directory.close({ brokerEpoch: -1 }, (error) => (error === null ? resolve() : reject(error)));
-  });
+/** Returns the file of the first segment of partition 0, in the log directory `path`. */
+export function firstSegment(path: string, topic = TOPIC): string {
+  return `${path}/${topic}-0/${'0'.repeat(20)}.log`;
 }
 
 /** Appends the batches within one event loop turn and waits until all are in the log. */
@@ -75,7 +73,7 @@ export async function fill(
   batchBytes: number,
   idempotent = false,
 ): Promise<void> {
-  const perMebibyte = (1024 * 1024) / batchBytes;
+  const perMebibyte = MIB / batchBytes;
   for (let written = 0; written < mebibytes; written += 1) {
     const first = FIRST_TIMESTAMP + written * perMebibyte;
     const batches = Array.from({ length: perMebibyte }, (_, index) => fillerBatch(batchBytes, first + index));
@@ -101,7 +99,7 @@ export function fillerBatch(size: number, timestamp = FIRST_TIMESTAMP): Uint8Arr
   view.setInt16(51, -1);
   view.setInt32(53, -1);
   view.setInt32(57, recordCount(size));
-  view.setUint32(17, computeBatchCrc(bytes));
+  updateBatchCrc(bytes);
   return bytes;
 }
 
@@ -114,5 +112,5 @@ function setProducer(batch: Uint8Array, baseSequence: number): void {
   view.setBigInt64(43, 1n);
   view.setInt16(51, 0);
   view.setInt32(53, baseSequence);
-  view.setUint32(17, computeBatchCrc(batch));
+  updateBatchCrc(batch);
 }

@@ -1,26 +1,25 @@
 import * as fs from 'node:fs';
 import type { PartitionLog } from '@seatlog/commit-log';
-import { batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
-import type { Comparison } from '../runner/comparison.ts';
-import { fill, openLog, TOPIC } from './log-under-test.ts';
-import type { PreparedComparison } from './append-comparison.ts';
+import { batchSizeInBytes, computeBatchCrc } from '@seatlog/kafka-protocol';
+import { compare, type Comparison, type ComparisonResult } from '../runner/comparison.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
+import { fill, firstSegment, openLog } from './log-under-test.ts';
 
 const READ_BYTES = 1024 * 1024;
 const LOG_BYTES = 24 * READ_BYTES;
-const CRC_START = 21;
 
-export async function readComparison(
-  directory: string,
+export async function compareReads(
   batchBytes: number,
   source: 'memory' | 'files',
-): Promise<PreparedComparison> {
-  const path = `${directory}/read-${source}-${batchBytes}`;
-  const opened = openLog(path, { tailCacheBytes: source === 'memory' ? 2 * LOG_BYTES : 0 });
+  rounds: number,
+): Promise<ComparisonResult> {
+  using folder = temporaryFolder('log-read');
+  await using opened = openLog(folder.path, { tailCacheBytes: source === 'memory' ? 2 * LOG_BYTES : 0 });
   const { log } = opened;
   await fill(log, LOG_BYTES / READ_BYTES, batchBytes);
-  const file = `${path}/${TOPIC}-0/${'0'.repeat(20)}.log`;
+  const file = firstSegment(folder.path);
   const comparison = source === 'memory' ? fromMemory(log, batchBytes, file) : fromFiles(log, batchBytes, file);
-  return { comparison, log: opened, dispose: () => undefined };
+  return await compare(comparison, rounds);
 }
 
 function fromMemory(log: PartitionLog, batchBytes: number, file: string): Comparison {
@@ -55,7 +54,7 @@ function fromFiles(log: PartitionLog, batchBytes: number, file: string): Compari
     pread();
     let sum = 0;
     for (let at = 0; at < READ_BYTES; at += batchSizeInBytes(buffer, at)) {
-      sum += crc32c(buffer, at + CRC_START, at + batchSizeInBytes(buffer, at)) & 1;
+      sum += computeBatchCrc(buffer, at) & 1;
     }
     return sum;
   };

@@ -2,8 +2,9 @@ import * as fs from 'node:fs';
 import { batchCrc, batchSizeInBytes, crc32c } from '@seatlog/kafka-protocol';
 import { ownCpuMs } from '../runner/process-cpu.ts';
 import { median, MIB } from '../runner/report.ts';
-import { afterWarmUp, medians } from '../runner/rounds.ts';
-import { closeLog, fill, openLog, type OpenedLog, TOPIC } from './log-under-test.ts';
+import { afterWarmUp, medians, repeat } from '../runner/rounds.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
+import { fill, firstSegment, openLog } from './log-under-test.ts';
 
 const CRC_START = 21;
 
@@ -38,25 +39,22 @@ async function fillAndClose(
   segmentBytes: number,
   idempotent = false,
 ): Promise<void> {
-  const opened = openLog(path, { config: { segmentBytes } });
+  await using opened = openLog(path, { config: { segmentBytes } });
   await fill(opened.log, mebibytes, batchBytes, idempotent);
-  await closeLog(opened);
 }
 
 /** Measures recovery of a log without a recovery point, so that all of it is read and checked. */
 export async function recoveryComparison(
-  directory: string,
   mebibytes: number,
   batchBytes: number,
   rounds: number,
   idempotent = false,
 ): Promise<RecoveryResult> {
-  const type = idempotent ? 'idempotent' : 'plain';
-  const path = `${directory}/recovery-${batchBytes}-${type}`;
-  await fillAndClose(path, mebibytes, batchBytes, 1024 * MIB, idempotent);
-  const file = `${path}/${TOPIC}-0/${'0'.repeat(20)}.log`;
+  using folder = temporaryFolder('log-recovery');
+  await fillAndClose(folder.path, mebibytes, batchBytes, 1024 * MIB, idempotent);
+  const file = firstSegment(folder.path);
   const measured = await afterWarmUp(rounds, async () => ({
-    recovery: await timeRecovery(path),
+    recovery: await timeRecovery(folder.path),
     loop: measureTime(() => bareLoop(file)),
   }));
   const ratio = (field: keyof Timing): number =>
@@ -82,12 +80,8 @@ export function measureTime(action: () => void): Timing {
 async function timeRecovery(path: string): Promise<Timing> {
   fs.rmSync(`${path}/.kafka_cleanshutdown`);
   fs.rmSync(`${path}/recovery-point-offset-checkpoint`);
-  let opened: OpenedLog | null = null;
-  const measured = measureTime(() => {
-    opened = openLog(path);
-  });
-  if (opened !== null) await closeLog(opened);
-  return measured;
+  await using resources = new AsyncDisposableStack();
+  return measureTime(() => resources.use(openLog(path)));
 }
 
 /** Reads a segment file and checks the CRC of each batch, without any other work. */
@@ -110,28 +104,19 @@ export function bareLoop(path: string): void {
   fs.closeSync(descriptor);
 }
 
-export async function cleanOpen(
-  directory: string,
-  mebibytes: number,
-  segmentBytes: number,
-  rounds: number,
-): Promise<CleanOpenResult> {
-  const path = `${directory}/clean-${segmentBytes}`;
-  await fillAndClose(path, mebibytes, 16 * 1024, segmentBytes);
-  const times: number[] = [];
-  let segments = 0;
-  for (let round = 0; round < rounds; round += 1) {
+export async function cleanOpen(mebibytes: number, segmentBytes: number, rounds: number): Promise<CleanOpenResult> {
+  using folder = temporaryFolder('log-open');
+  await fillAndClose(folder.path, mebibytes, 16 * 1024, segmentBytes);
+  const opens = await repeat(rounds, async () => {
     const start = performance.now();
-    const opened = openLog(path, { config: { segmentBytes } });
-    times.push(performance.now() - start);
-    segments = opened.log.describeSegments().length;
-    await closeLog(opened);
-  }
-  fs.rmSync(path, { recursive: true });
+    await using opened = openLog(folder.path, { config: { segmentBytes } });
+    return { ms: performance.now() - start, segments: opened.log.describeSegments().length };
+  });
+  const times = opens.map(({ ms }) => ms);
   return {
     title: `open ${mebibytes} MiB after a clean shutdown`,
     mebibytes,
-    segments,
+    segments: opens.at(-1)?.segments ?? 0,
     medianMs: median(times),
     worstMs: Math.max(...times),
   };
