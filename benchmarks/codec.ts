@@ -20,10 +20,10 @@ export interface CodecReport {
 
 const { rounds } = readArguments('codec');
 const comparisons = [
-  await encodeComparison(1024),
-  await encodeComparison(100),
-  await decodeComparison(1024),
-  await decodeComparison(100),
+  encodeComparison(1024),
+  encodeComparison(100),
+  decodeComparison(1024),
+  decodeComparison(100),
   validationComparison(),
   checksumComparison(1024),
   checksumComparison(16_384),

@@ -1,6 +1,7 @@
+import { createRecordsBatch, Reader, readRecordsBatch } from '@platformatic/kafka';
 import { isBatchCrcValid, decodeRecords, MemoryRecordsBuilder, visitRecords } from '@seatlog/kafka-protocol';
 import type { Comparison } from '../runner/comparison.ts';
-import { kafkajsCodec, platformaticCodec } from './client-codecs.ts';
+import { kafkajs } from './kafkajs-codec.ts';
 
 const RECORDS = 1000;
 const FIRST_TIMESTAMP = 1_700_000_000_000;
@@ -15,13 +16,11 @@ function encodeInto(writer: MemoryRecordsBuilder, values: readonly Buffer[]): Ui
   return writer.build();
 }
 
-export async function encodeComparison(size: number): Promise<Comparison> {
+export function encodeComparison(size: number): Comparison {
   const values = createValues(size);
   const batchBytes = RECORDS * (size + 20) + 100;
   const pooled = new Uint8Array(batchBytes);
   const writer = new MemoryRecordsBuilder({ maxBytes: batchBytes, initialBytes: 61 });
-  const kafkajs = kafkajsCodec();
-  const platformatic = await platformaticCodec();
   return {
     title: `encode 1000 x ${size} B`,
     unitsPerCall: RECORDS,
@@ -47,7 +46,7 @@ export async function encodeComparison(size: number): Promise<Comparison> {
             value,
             timestamp: BigInt(FIRST_TIMESTAMP + i),
           }));
-          return platformatic.createRecordsBatch(messages).buffer.length;
+          return createRecordsBatch(messages).buffer.length;
         },
       },
       {
@@ -70,10 +69,8 @@ export async function encodeComparison(size: number): Promise<Comparison> {
 }
 
 /** Every subject reads the key and the value of every record. Only this library verifies the checksum. */
-export async function decodeComparison(size: number): Promise<Comparison> {
+export function decodeComparison(size: number): Comparison {
   const batch = Buffer.from(encodeInto(new MemoryRecordsBuilder({ maxBytes: 2 ** 30 }), createValues(size)));
-  const kafkajs = kafkajsCodec();
-  const platformatic = await platformaticCodec();
   const verifyCrc = (): void => {
     if (!isBatchCrcValid(batch)) throw new Error('checksum does not match');
   };
@@ -106,8 +103,8 @@ export async function decodeComparison(size: number): Promise<Comparison> {
         name: '@platformatic/kafka, no CRC',
         work: () => {
           let sum = 0;
-          const { records } = platformatic.readRecordsBatch(platformatic.readerFrom(batch));
-          for (const { key, value } of records) sum += (key?.length ?? 0) + value.length;
+          const { records } = readRecordsBatch(Reader.from(batch));
+          for (const { key, value } of records) sum += (key?.length ?? 0) + (value?.length ?? 0);
           return sum;
         },
       },
@@ -115,7 +112,7 @@ export async function decodeComparison(size: number): Promise<Comparison> {
         name: 'kafkajs, no CRC',
         work: async () => {
           let sum = 0;
-          const { records } = await kafkajs.decodeBatch(kafkajs.createDecoder(batch));
+          const { records } = await kafkajs.decodeBatch(new kafkajs.Decoder(batch));
           for (const { key, value } of records) sum += (key?.length ?? 0) + value.length;
           return sum;
         },

@@ -1,6 +1,6 @@
 import { crc32c } from '@seatlog/kafka-protocol';
 import type { Comparison } from '../runner/comparison.ts';
-import { kafkajsCodec } from './client-codecs.ts';
+import { kafkajs } from './kafkajs-codec.ts';
 
 const POLYNOMIAL = 0x82f6_3b78;
 
@@ -20,7 +20,6 @@ function bareLoop(bytes: Uint8Array): number {
 
 export function checksumComparison(size: number): Comparison {
   const bytes = Buffer.alloc(size, 'seats and more seats; ');
-  const kafkajs = kafkajsCodec();
   if (bareLoop(bytes) !== crc32c(bytes) || kafkajs.crc32c(bytes) !== crc32c(bytes)) {
     throw new Error('the checksums differ');
   }
