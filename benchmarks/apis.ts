@@ -4,8 +4,6 @@
  * It offers each shop somewhat more orders than it can accept. With `--fans 2500`, that many fans instead buy the seats of an
  * event of the demo. The shops take turns, and that of another checkout has one API. The brokers do not sync their writes.
  */
-import path from 'node:path';
-import { RemoteObject } from '@seatlog/load-tests/instruments';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { callerPath } from './runner/parameters.ts';
 import { timed } from './runner/process-cpu.ts';
@@ -14,9 +12,7 @@ import { readArguments } from './runner/arguments.ts';
 import { inTurns, medians } from './runner/rounds.ts';
 import { setCpuQuota } from './sale/cpu-quota.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
-import { startSale } from './sale/sale.ts';
-import type { ShopMethods } from './sale/shop-main.ts';
-import { temporaryFolder } from './runner/temporary-folder.ts';
+import { startSale, startShop } from './sale/sale.ts';
 
 /** Each API gets this rate for `--seconds` before its quota applies, because V8's compilers would use up a small one. */
 const WARM_UP_RATE = 1000;
@@ -70,10 +66,7 @@ async function sendOrders({ checkout, apis }: Shop): Promise<Figures> {
 
 async function sendFans({ checkout, apis }: Shop): Promise<Figures> {
   await using resources = new AsyncDisposableStack();
-  const dataDirectory = resources.use(temporaryFolder('apis')).path;
-  const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'sale/shop-main.ts')));
-  resources.defer(() => shop.call('stop'));
-  const { endpoints, pids } = await shop.call('start', checkout, { ...WHOLE_SHOP, dataDirectory, apis });
+  const { endpoints, pids } = await startShop(checkout, { ...WHOLE_SHOP, apis }, resources);
   for (const pid of apisOf(pids)) resources.use(setCpuQuota(pid, cores));
   const options = `--fans ${fans} --seconds ${seconds} --mix leaving=0 --event midsummer-open-air`;
   const { pacePerSecond = NaN, soldOutMs = NaN, errorFans = NaN } = await rehearse(endpoints, options, checkout);

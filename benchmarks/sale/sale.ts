@@ -45,10 +45,17 @@ export interface Sale extends AsyncDisposable {
   offer(rate: number, seconds: number): Promise<LoadResult & { readonly series: readonly TallySecond[] }>;
 }
 
+/** Starts the shop alone, without a generator. It stops when `resources` is disposed. */
+export async function startShop(checkout: string, options: TicketingOptions, resources: AsyncDisposableStack) {
+  const dataDirectory = resources.use(temporaryFolder('sale')).path;
+  const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
+  resources.defer(() => shop.call('stop'));
+  return { shop, ...(await shop.call('start', checkout, { ...options, dataDirectory })) };
+}
+
 export async function startSale(options: SaleOptions): Promise<Sale> {
   const { checkout = repositoryRoot, seats, spareSeats = 0, settings: changes, ...shopOptions } = options;
   await using resources = new AsyncDisposableStack();
-  const dataDirectory = resources.use(temporaryFolder('sale')).path;
   const seatsPerEvent = Math.min(seats, MAX_SEATS_PER_EVENT);
   const first = createVenue('benchmark', seatsPerEvent + spareSeats);
   const venues = [
@@ -57,10 +64,8 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
       createVenue(`benchmark-${index + 2}`, seatsPerEvent),
     ),
   ];
-  const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
-  resources.defer(() => shop.call('stop'));
-  const stack = { dataDirectory, events: venues.map(({ event }) => event), brokers: 3, ...shopOptions };
-  const { endpoints, pids } = await shop.call('start', checkout, stack);
+  const events = venues.map(({ event }) => event);
+  const { shop, endpoints, pids } = await startShop(checkout, { events, brokers: 3, ...shopOptions }, resources);
   const { bookingApiUrl } = endpoints;
   // Release 0.1.0 has no sessions.
   const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
@@ -82,7 +87,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   return {
     endpoints,
     eventId: first.event.eventId,
-    eventIds: stack.events.map(({ eventId }) => eventId),
+    eventIds: events.map(({ eventId }) => eventId),
     spareSeatIds: first.seatIds.slice(seatsPerEvent),
     pids,
     async restart(processes) {
