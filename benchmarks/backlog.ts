@@ -15,7 +15,7 @@ import { openDatabase } from '@seatlog/booking-database';
 import { backUp, slowDown } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { CpuMeter, procNumber, sum } from '@seatlog/load-tests/instruments';
-import { query, startApp, until } from '@seatlog/local-stack';
+import { startApp, until } from '@seatlog/local-stack';
 import { withThisOne } from './runner/parameters.ts';
 import { percent, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
@@ -29,10 +29,6 @@ const WORKER = 'reservation-worker';
 
 const { checkouts, seconds, records, rounds } = readArguments('backlog');
 
-async function countRows({ endpoints }: Sale): Promise<number> {
-  return Number((await query(endpoints.databaseUrl, 'SELECT count(*) FROM reservations')).rows[0]?.['count']);
-}
-
 function signal(sale: Sale, name: string, which: NodeJS.Signals): void {
   const pid = sale.pids.get(name);
   if (pid !== undefined) process.kill(pid, which);
@@ -45,7 +41,10 @@ async function measureUntil(sale: Sale, workerPid: number, before: number, targe
   );
   const startedAt = performance.now();
   process.kill(workerPid, 'SIGCONT');
-  await until('all rows', async () => (await countRows(sale)) >= target, { intervalMs: 50, timeoutMs: 600_000 });
+  await until('all rows', async () => (await sale.count('reservations')) >= target, {
+    intervalMs: 50,
+    timeoutMs: 600_000,
+  });
   const cpuMs = sum([...meter.sample().values()]);
   const count = target - before;
   return { perSecond: (1000 * count) / (performance.now() - startedAt), micros: (1000 * cpuMs) / count };
@@ -53,7 +52,7 @@ async function measureUntil(sale: Sale, workerPid: number, before: number, targe
 
 /** Pauses the worker while `fill` creates a backlog. */
 async function drain(sale: Sale, fill: () => Promise<number>): Promise<{ perSecond: number; micros: number }> {
-  const before = await countRows(sale);
+  const before = await sale.count('reservations');
   signal(sale, WORKER, 'SIGSTOP');
   return measureUntil(sale, sale.pids.get(WORKER) ?? NaN, before, before + (await fill()));
 }
@@ -92,14 +91,14 @@ async function replay(sale: Sale, restore: () => Promise<void>) {
   await using cleanUp = new AsyncDisposableStack();
   const dataDirectory = cleanUp.use(temporaryFolder('replay')).path;
   const environment = { DATABASE_URL, REDIS_URL, BROKERS, GROUP_INSTANCE_ID: WORKER };
-  const worker = cleanUp.adopt(await startApp({ app: WORKER, dataDirectory, environment }), (server) => server.stop());
+  const worker = cleanUp.use(await startApp({ app: WORKER, dataDirectory, environment }));
   const { pid, logFile } = worker.process;
-  const target = await countRows(sale);
+  const target = await sale.count('reservations');
   await restore();
-  const restored = await countRows(sale);
+  const restored = await sale.count('reservations');
   // The worker notices the restore within two seconds, which is not a part of its rate.
-  await until('the replay', async () => (await countRows(sale)) > restored, { intervalMs: 20 });
-  const first = await countRows(sale);
+  await until('the replay', async () => (await sale.count('reservations')) > restored, { intervalMs: 20 });
+  const first = await sale.count('reservations');
   const speed = await measureUntil(sale, pid, first, target);
   const workerMiB = (procNumber(`${pid}/status`, /VmHWM:\s+(\d+)/) ?? Number.NaN) / 1024;
   const progressLines = readFileSync(logFile, 'utf8').split('replaying').length - 1;

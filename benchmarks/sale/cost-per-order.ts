@@ -1,6 +1,6 @@
 /** One turn of a shop: it gets orders, and the turn ends when they are confirmed and captured. */
 import { CpuMeter } from '@seatlog/load-tests/instruments';
-import { query, until } from '@seatlog/local-stack';
+import { until } from '@seatlog/local-stack';
 import type { Sale } from './sale.ts';
 
 export interface Turn {
@@ -13,15 +13,10 @@ export interface Turn {
   readonly p99Ms: number;
 }
 
-async function count({ endpoints }: Sale, rows: string): Promise<number> {
-  const result = await query(endpoints.databaseUrl, `SELECT count(*) FROM ${rows}`);
-  return Number(result.rows[0]?.['count']);
-}
-
 export async function measureTurn(sale: Sale, rate: number, seconds: number): Promise<Turn> {
-  const captures = (await count(sale, "pg_tables WHERE tablename = 'payments'")) > 0;
+  const captures = (await sale.count("pg_tables WHERE tablename = 'payments'")) > 0;
   const settled = captures ? "payments WHERE status = 'CAPTURED'" : "reservations WHERE status = 'CONFIRMED'";
-  const countSettled = (): Promise<number> => count(sale, `${settled} AND event_id = ANY('{${sale.eventIds.join()}}')`);
+  const countSettled = (): Promise<number> => sale.count(`${settled} AND event_id = ANY('{${sale.eventIds.join()}}')`);
   const before = await countSettled();
   const meter = new CpuMeter(() => sale.pids);
   const { counts, sellingMs, fromSchedule } = await sale.offer(rate, seconds);

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { programFile, query, repositoryRoot, until } from '@seatlog/local-stack';
+import { programFile, repositoryRoot, until } from '@seatlog/local-stack';
 import { BookingApi, Destination, OwnConnections } from '@seatlog/shop-client';
 import { thousands } from '../runner/report.ts';
 import { takeTurns } from '../runner/rounds.ts';
@@ -18,7 +18,6 @@ const PATIENCE_MS = 10_000;
 /** Lets both sellers finish the work of their start, or of the previous crowd. */
 const PAUSE_MS = 5000;
 const SETTLING = { intervalMs: 500, timeoutMs: 300_000 };
-const CAPTURED = "SELECT count(*) FROM payments WHERE status = 'CAPTURED'";
 /** A seat of the minimal sale is a letter and a number of at most five digits. */
 const SEATS_PER_LETTER = 100_000;
 
@@ -78,7 +77,7 @@ async function measureTurn({ order, countCaptured }: Seller, rate: number, secon
   return { ...crowd, settledMs: performance.now() - endsAt };
 }
 
-function wholeShop({ endpoints, eventId, spareSeatIds }: Sale): Seller {
+function wholeShop({ endpoints, eventId, spareSeatIds, count }: Sale): Seller {
   const api = new BookingApi(endpoints.bookingApiUrl, 1);
   let buyers = 0;
   return {
@@ -92,7 +91,7 @@ function wholeShop({ endpoints, eventId, spareSeatIds }: Sale): Seller {
       await buyer.destroy();
       return status;
     },
-    countCaptured: async () => Number((await query(endpoints.databaseUrl, CAPTURED)).rows[0]?.['count']),
+    countCaptured: () => count("payments WHERE status = 'CAPTURED'"),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type TallySecond,
 } from '@seatlog/load-tests';
 import { RemoteObject } from '@seatlog/load-tests/instruments';
-import { repositoryRoot } from '@seatlog/local-stack';
+import { query, repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
 import { temporaryFolder } from '../runner/temporary-folder.ts';
 import type { ShopMethods } from './shop-main.ts';
@@ -41,6 +41,8 @@ export interface Sale extends AsyncDisposable {
   readonly eventIds: readonly string[];
   readonly spareSeatIds: readonly string[];
   readonly pids: ReadonlyMap<string, number>;
+  /** `rows` is a table of the database, with or without a WHERE clause. */
+  readonly count: (rows: string) => Promise<number>;
   restart(processes: readonly string[]): Promise<void>;
   offer(rate: number, seconds: number): Promise<LoadResult & { readonly series: readonly TallySecond[] }>;
 }
@@ -90,6 +92,9 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
     eventIds: events.map(({ eventId }) => eventId),
     spareSeatIds: first.seatIds.slice(seatsPerEvent),
     pids,
+    async count(rows) {
+      return Number((await query(endpoints.databaseUrl, `SELECT count(*) FROM ${rows}`)).rows[0]?.['count']);
+    },
     async restart(processes) {
       for (const [name, pid] of await shop.call('restart', processes)) pids.set(name, pid);
     },
