@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient, type Producer } from '@seatlog/kafka-client';
-import { combinedNodes, startCluster } from '@seatlog/local-stack';
+import { combinedNodes, startCluster, until } from '@seatlog/local-stack';
 import { cpuMsOf, ownCpuMs, timed } from './runner/process-cpu.ts';
 import { printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
@@ -44,9 +44,8 @@ async function start(dataDirectory: string, count: number, resources: AsyncDispo
   const consumer = client.consumer({ groupId: 'readers', topics: [TOPIC], autoOffsetReset: 'earliest' });
   void consumer.run({ handler: () => void (group.unread -= 1) });
   const whenRead = async (records: number): Promise<void> => {
-    const signal = AbortSignal.timeout(60_000);
     group.unread += records;
-    while (group.unread > 0) await sleep(5, undefined, { signal });
+    await until('the group has read all records', () => group.unread <= 0, { intervalMs: 5, timeoutMs: 60_000 });
   };
   const producer = client.producer();
   await producer.sendAll(

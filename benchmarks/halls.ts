@@ -4,10 +4,10 @@
  * Imports a seat list with positions, restarts the services that load it, sells all seats over HTTP, and then watches
  * the back office as its page does.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntilIdle } from '@seatlog/audit';
 import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
 import { parseEvent } from '@seatlog/event-files';
+import { until } from '@seatlog/local-stack';
 import { putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
@@ -47,13 +47,12 @@ function readStadium(seats: number) {
   return parseEvent({ name: 'stadium.yaml', bytes: Buffer.from(text) }, (name) => ({ name, bytes }));
 }
 
-async function until(url: string, holds: (body: string) => boolean = () => true): Promise<void> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
-  for (;;) {
-    const response = await fetch(url, { signal });
-    if (holds(await response.text()) && response.ok) return;
-    await pause(250);
-  }
+async function untilServed(url: string, text = ''): Promise<void> {
+  const isServed = async (): Promise<boolean> => {
+    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    return (await response.text()).includes(text) && response.ok;
+  };
+  await until(`${url} responds`, isServed, { intervalMs: 250, timeoutMs: TIMEOUT_MS });
 }
 
 async function sellAll({ endpoints }: Stack, seatIds: readonly string[]): Promise<void> {
@@ -85,9 +84,9 @@ async function measure(seats: number) {
   const importSeconds = (performance.now() - begin) / 1000;
 
   await Promise.all(SERVICES.map(async (name) => stack.processes.get(name)?.restart()));
-  await until(`${bookingApiUrl}/events/${EVENT}/seats?form=rows`);
-  await until(`${apps['seat-projector']}/halls/${EVENT}/snapshot`);
-  await until(`${apps['console']}/api/sale/${EVENT}`);
+  await untilServed(`${bookingApiUrl}/events/${EVENT}/seats?form=rows`);
+  await untilServed(`${apps['seat-projector']}/halls/${EVENT}/snapshot`);
+  await untilServed(`${apps['console']}/api/sale/${EVENT}`);
   const startCpuSeconds = cpuMsOf(SERVICES.map(pidOf)) / 1000;
 
   await sellAll(
@@ -95,7 +94,7 @@ async function measure(seats: number) {
     event.hall.seats.map(({ seatId }) => seatId),
   );
   const sold = JSON.stringify({ log: seats, database: seats, lock: seats });
-  await until(`${apps['console']}/api/sale/${EVENT}`, (body) => body.includes(sold));
+  await untilServed(`${apps['console']}/api/sale/${EVENT}`, sold);
   const cpuBefore = cpuMsOf([pidOf('console')]);
   const consoleBytes = await peakResidentBytes(pidOf('console'), async () => {
     const signal = AbortSignal.timeout(seconds * 1000);
