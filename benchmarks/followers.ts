@@ -92,6 +92,8 @@ const turns = await repeat(
 const baselineRecord = medians(turns.map(({ few }) => few));
 const record = medians(turns.map(({ many }) => many));
 const [baselinePercent, percent] = await Promise.all([percentPerBroker(small), percentPerBroker(large)]);
+const report = { benchmark: 'followers', seconds, partitions, baselinePercent, percent, baselineRecord, record };
+export type FollowersReport = typeof report;
 printReport(
   table([
     ['partitions', String(FEW_PARTITIONS), String(partitions), ''],
@@ -99,5 +101,5 @@ printReport(
     row('ms per record, client', baselineRecord.clientMs, record.clientMs),
     row('idle, % of a core per broker', baselinePercent, percent),
   ]),
-  { benchmark: 'followers', seconds, partitions, baselinePercent, percent, baselineRecord, record },
+  report,
 );

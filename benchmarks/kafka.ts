@@ -118,8 +118,8 @@ async function warmUp(row: string, workload: Workload): Promise<Pair[]> {
 }
 
 const warmUps = new Map<string, Pair[]>();
-const results = [];
-for (const { row, workload } of selected) {
+
+async function measureRow(row: string, workload: Workload) {
   // Repeated reads run the same code as first ones, and need no new records.
   const repeatedRow = row.replace(/-first$/, '');
   const warmUpPairs = warmUps.get(repeatedRow) ?? (await warmUp(row, workloadOf(repeatedRow)));
@@ -127,7 +127,7 @@ for (const { row, workload } of selected) {
   if (workload.isFirstRead !== true) for (const contender of contenders) await contender.prepare(workload);
   const pairs = await repeat(rounds, (round) => runPair(`${row}, round`, workload, round));
   const candidates = workload.isFirstRead === true ? pairs : [...warmUpPairs, ...pairs];
-  results.push({
+  return {
     row,
     pairs,
     warmUpRounds: warmUpPairs.length,
@@ -140,9 +140,12 @@ for (const { row, workload } of selected) {
     cpuMicros: figure(pairs, 'cpuMicros'),
     memoryMiB: figure(pairs, 'memoryMiB'),
     toolCores: figure(pairs, 'toolCores'),
-  });
+  };
 }
 
+export type KafkaRow = Awaited<ReturnType<typeof measureRow>>;
+
+const results = await Array.fromAsync(selected, ({ row, workload }) => measureRow(row, workload));
 const peer = against ?? `Kafka ${KAFKA_VERSION}`;
 const micros = (value: number): string => value.toFixed(2);
 const bestRounds = table([

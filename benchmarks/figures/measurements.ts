@@ -1,6 +1,7 @@
 /** The commands behind the published figures, and the numbers that are taken from their reports. */
 import type { Attempt } from '@seatlog/load-tests';
-import type { Round } from '../kafka/contender.ts';
+import type { FollowersReport } from '../followers.ts';
+import type { KafkaRow } from '../kafka.ts';
 import type { CrowdsReport } from '../sale/crowds.ts';
 import { reportOf } from './commands.ts';
 import { applyEvent, SEATLOG_IN_COMPOSE, startComposeShop } from './compose-shop.ts';
@@ -35,18 +36,6 @@ interface Measurement {
 }
 
 type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'> & { readonly ok: boolean };
-
-interface KafkaRow {
-  readonly pairs: readonly (readonly [own: Round, peer: Round])[];
-  readonly isWarm: boolean;
-  readonly bestRecordsPerSecond: { readonly peer: number };
-  readonly bestCpuMicros: { readonly peer: number };
-}
-
-type FollowersReport = Readonly<
-  Record<'baselinePercent' | 'percent', number> &
-    Record<'baselineRecord' | 'record', Record<'brokersMs' | 'clientMs', number>>
->;
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
