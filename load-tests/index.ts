@@ -43,7 +43,7 @@ export { detectableDifference, medianAndRange } from './engine/statistics/differ
 export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
 export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './deprecated.ts';
-export { markdownText } from './report/tables.ts';
+export { markdownTable, markdownText } from './report/tables.ts';
 export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
 export {
   type LoadPlan,

@@ -1,7 +1,7 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describeMachine, FAN_STEPS, fingerprint, medianAndRange } from '@seatlog/load-tests';
+import { describeMachine, FAN_STEPS, fingerprint, markdownTable, medianAndRange } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
 import { median, percent, thousands } from '../runner/report.ts';
@@ -184,8 +184,4 @@ function withMethod({ command, runs }: Result, rows: readonly Row[]): string {
   return [markdownTable(rows), '', `${count} on ${describeMachine(fingerprint())}:`, '', '```', command, '```'].join(
     '\n',
   );
-}
-
-function markdownTable([header = [], ...rows]: readonly Row[]): string {
-  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }

@@ -1,9 +1,8 @@
 /** Runs the commands that the pages name, in the root of the checkout. */
 import { spawnSync } from 'node:child_process';
+import { ExitCode } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
-
-/** The exit code of a load test whose checks have passed, but which has missed a threshold. */
-const MISSED_THRESHOLD = 99;
+import { showReport } from '../runner/report.ts';
 
 /**
  * Returns the standard output. No argument of the command may contain a space. A run that misses a threshold counts,
@@ -17,14 +16,12 @@ export function execute(command: string): string {
     maxBuffer: Infinity,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status !== 0 && status !== MISSED_THRESHOLD) throw new Error(`${command}\n${error?.message ?? stdout}`);
+  if (status !== 0 && status !== ExitCode.THRESHOLD) throw new Error(`${command}\n${error?.message ?? stdout}`);
   return stdout.trimEnd();
 }
 
 /** Shows the command's report, and returns the JSON of its last line. */
 export function reportOf(command: string): unknown {
   console.error(`— ${command}`);
-  const lines = execute(command).split('\n');
-  console.error(lines.slice(0, -1).join('\n'));
-  return JSON.parse(lines.at(-1) ?? '');
+  return showReport(execute(command));
 }

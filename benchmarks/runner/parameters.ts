@@ -1,7 +1,7 @@
 /** The kinds of arguments that benchmarks take. */
 import path from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
-import { parseChoice, parseInteger, parseNumber } from '@seatlog/runtime';
+import { type Bounds, parseChoice, parseInteger, parseNumber } from '@seatlog/runtime';
 
 export interface Parameter<Value = unknown> {
   /** A `list` takes all remaining positional arguments. */
@@ -11,8 +11,6 @@ export interface Parameter<Value = unknown> {
   /** Gets no text if the argument was left out. */
   readonly read: (texts: readonly string[]) => Value;
 }
-
-type Bounds = Parameters<typeof parseInteger>[1];
 
 export function value<Value>(fallback: string, parse: (text: string) => Value): Parameter<Value> {
   return { type: 'value', hint: fallback, read: ([text = fallback]) => parse(text) };

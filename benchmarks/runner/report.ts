@@ -27,3 +27,10 @@ export function table(rows: readonly (readonly string[])[]): string {
 export function printReport(text: string, report: object): void {
   process.stdout.write(`${text}\n${JSON.stringify(report)}\n`);
 }
+
+/** Shows the text of another program's report, and returns the JSON of its last line. */
+export function showReport(output: string): unknown {
+  const lines = output.trimEnd().split('\n');
+  console.error(lines.slice(0, -1).join('\n'));
+  return JSON.parse(lines.at(-1) ?? '');
+}

@@ -2,13 +2,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { Attempt } from '@seatlog/load-tests';
+import { type Attempt, ExitCode } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
+import { showReport } from '../runner/report.ts';
 import { temporaryFolder } from '../runner/temporary-folder.ts';
-
-/** The sale has missed a threshold, but passed its audit. */
-const MISSED_THRESHOLD = 99;
 
 /** The services of the demo, without its ghost buyers. */
 export const WHOLE_SHOP = {
@@ -21,7 +19,7 @@ export const WHOLE_SHOP = {
   appEnvironment: { WAITING_ROOM: 'auto' },
 } satisfies TicketingOptions;
 
-/** Shows the report, and returns its figures. Throws unless the audit of all stores has passed. */
+/** Shows the report, and returns its figures. Throws unless the audit of all stores has passed. It may miss a threshold. */
 export async function rehearse(
   endpoints: StackEndpoints,
   options: string,
@@ -42,8 +40,6 @@ export async function rehearse(
     },
   });
   const [output, [code]] = await Promise.all([text(load.stdout), once(load, 'exit')]);
-  if (code !== 0 && code !== MISSED_THRESHOLD) throw new Error(`seatlog load has exited with ${code}:\n${output}`);
-  const lines = output.trimEnd().split('\n');
-  console.error(lines.slice(0, -1).join('\n'));
-  return (JSON.parse(lines.at(-1) ?? '') as Attempt).figures;
+  if (code !== 0 && code !== ExitCode.THRESHOLD) throw new Error(`seatlog load has exited with ${code}:\n${output}`);
+  return (showReport(output) as Attempt).figures;
 }
