@@ -10,9 +10,11 @@ import {
   type Footprint,
   LARGE_BYTES,
   measureRound,
+  MEMORY_LABELS,
+  type MemoryCase,
   PARTITIONS,
   preparePartitions,
-  type MemoryCase,
+  START_LABELS,
   type StartCase,
 } from './footprint/footprint-round.ts';
 import { RECORDS_PER_BATCH } from './footprint/produce-load.ts';
@@ -45,26 +47,6 @@ export interface FootprintReport extends Footprint {
   readonly slowestLargeStoppedMs: number;
   readonly recovery: Recovery;
 }
-
-const START_LABELS: Readonly<Record<StartCase, string>> = {
-  bareNode: 'bare node -e that serves /healthz',
-  empty: 'broker, empty',
-  partitions: `broker, ${PARTITIONS} partitions`,
-  largeStopped: 'broker, one partition of 1 GB, clean stop',
-  largeKilled: 'broker, one partition of 1 GB, SIGKILL',
-  bareLoop: 'read and CRC of the same GB',
-};
-
-const MEMORY_LABELS: Readonly<Record<MemoryCase, string>> = {
-  bareNode: 'bare node -e that serves /healthz',
-  idle: 'broker, empty, idle',
-  partitions: `broker, ${PARTITIONS} partitions, idle`,
-  largeStopped: 'broker, 1 GB, idle after a clean stop',
-  largeKilled: 'broker, 1 GB, idle after recovery',
-  bareServerUnderLoad: 'bare server: receive, CRC, write (peak)',
-  underLoad: 'broker, the same load (peak)',
-  afterLoad: 'broker, after the load',
-};
 
 async function run(rounds: number): Promise<FootprintReport> {
   using directory = temporaryFolder('footprint-benchmark');

@@ -16,16 +16,28 @@ export const LARGE_BYTES = 1_000_000_000;
 /** Time for a process to become idle before its memory is read. */
 const IDLE_DELAY_MS = 1500;
 
-export type StartCase = 'bareNode' | 'empty' | 'partitions' | 'largeStopped' | 'largeKilled' | 'bareLoop';
-export type MemoryCase =
-  | 'bareNode'
-  | 'idle'
-  | 'partitions'
-  | 'largeStopped'
-  | 'largeKilled'
-  | 'bareServerUnderLoad'
-  | 'underLoad'
-  | 'afterLoad';
+export const START_LABELS = {
+  bareNode: 'bare node -e that serves /healthz',
+  empty: 'broker, empty',
+  partitions: `broker, ${PARTITIONS} partitions`,
+  largeStopped: 'broker, one partition of 1 GB, clean stop',
+  largeKilled: 'broker, one partition of 1 GB, SIGKILL',
+  bareLoop: 'read and CRC of the same GB',
+};
+
+export const MEMORY_LABELS = {
+  bareNode: 'bare node -e that serves /healthz',
+  idle: 'broker, empty, idle',
+  partitions: `broker, ${PARTITIONS} partitions, idle`,
+  largeStopped: 'broker, 1 GB, idle after a clean stop',
+  largeKilled: 'broker, 1 GB, idle after recovery',
+  bareServerUnderLoad: 'bare server: receive, CRC, write (peak)',
+  underLoad: 'broker, the same load (peak)',
+  afterLoad: 'broker, after the load',
+};
+
+export type StartCase = keyof typeof START_LABELS;
+export type MemoryCase = keyof typeof MEMORY_LABELS;
 
 export interface Footprint {
   readonly start: Readonly<Record<StartCase, StartTime>>;
