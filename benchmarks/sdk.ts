@@ -17,9 +17,7 @@ import { printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { inTurns } from './runner/rounds.ts';
 import type { RunResult } from './sdk/measured-run.ts';
-import { CLIENTS, SHAPES, type ClientName, type ShapeName } from './sdk/shapes.ts';
-
-type SdkContender = ClientName | 'seatlog-idempotent';
+import { CONTENDERS, type SdkContender, type ShapeName, SHAPES } from './sdk/shapes.ts';
 
 export interface Ratios {
   readonly toBestPeer: number;
@@ -90,7 +88,7 @@ export async function run(
 }
 
 function contendersFor(shape: ShapeName): readonly SdkContender[] {
-  return SHAPES[shape].type === 'produce' ? ['seatlog', 'seatlog-idempotent', 'platformatic', 'kafkajs'] : CLIENTS;
+  return SHAPES[shape].type === 'produce' ? CONTENDERS : CONTENDERS.filter((name) => name !== 'seatlog-idempotent');
 }
 
 async function measure(
@@ -99,15 +97,7 @@ async function measure(
   brokers: string,
   seconds: number,
 ): Promise<RunResult> {
-  const idempotent = contender === 'seatlog-idempotent';
-  const args = [
-    MEASURED_RUN,
-    idempotent ? 'seatlog' : contender,
-    shape,
-    brokers,
-    String(seconds),
-    idempotent ? '-1' : '1',
-  ];
+  const args = [MEASURED_RUN, contender, shape, brokers, String(seconds)];
   const { stdout } = await execute(process.execPath, args, {
     timeout: RUN_TIMEOUT_MS,
     env: { ...process.env, KAFKAJS_NO_PARTITIONER_WARNING: '1' },
@@ -153,11 +143,10 @@ function roundToHundredths(value: number): number {
 }
 
 export function formatReport(sdk: SdkReport): string {
-  const columns: SdkContender[] = ['seatlog', 'seatlog-idempotent', 'platformatic', 'kafkajs'];
   const thousands = (value: number | undefined): string => (value === undefined ? '-' : `${Math.round(value / 1000)}k`);
   const rows = sdk.shapes.map(({ shape, rates, ratios, cpuRatios }) => [
     shape,
-    ...columns.map((contender) => thousands(rates[contender])),
+    ...CONTENDERS.map((contender) => thousands(rates[contender])),
     `${ratios.toPlatformatic}x (${cpuRatios.toPlatformatic}x)`,
     `${ratios.toKafkajs}x (${cpuRatios.toKafkajs}x)`,
   ]);
@@ -165,9 +154,9 @@ export function formatReport(sdk: SdkReport): string {
     .filter(({ p50Micros }) => Object.keys(p50Micros).length > 0)
     .map(({ shape, p50Micros }) => [
       `${shape}: p50, µs`,
-      ...columns.map((contender) => (p50Micros[contender] ?? Number.NaN).toFixed(0)),
+      ...CONTENDERS.map((contender) => (p50Micros[contender] ?? Number.NaN).toFixed(0)),
     ]);
-  const header = ['records/s', ...columns, 'vs. platformatic (CPU)', 'vs. kafkajs (CPU)'];
+  const header = ['records/s', ...CONTENDERS, 'vs. platformatic (CPU)', 'vs. kafkajs (CPU)'];
   return table([header, ...rows, ...p50s]);
 }
 

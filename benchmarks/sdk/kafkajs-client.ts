@@ -1,15 +1,15 @@
 import { Kafka, logLevel } from 'kafkajs';
-import type { MeasuredClient, MeasuredClientOptions } from './shapes.ts';
+import type { MeasuredClient } from './shapes.ts';
 
 /** Uses `eachBatch`, the fastest way to consume with kafkajs. */
-export async function kafkajsClient({ brokers, acks }: MeasuredClientOptions): Promise<MeasuredClient> {
+export async function kafkajsClient(brokers: string): Promise<MeasuredClient> {
   const kafka = new Kafka({ clientId: 'bench', brokers: brokers.split(','), logLevel: logLevel.NOTHING });
   const producer = kafka.producer();
   await producer.connect();
   return {
     sender(topic, value, count) {
       const messages = Array.from({ length: count }, () => ({ value, partition: 0 }));
-      return () => producer.send({ topic, acks, messages });
+      return () => producer.send({ topic, acks: 1, messages });
     },
     async consume(topic, onRecords) {
       const consumer = kafka.consumer({ groupId: `g-${process.pid}` });

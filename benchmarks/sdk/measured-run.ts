@@ -1,12 +1,12 @@
 /**
- * Measures one client with one shape in this process: `measured-run.ts <client> <shape> <brokers> <seconds> <acks>`.
+ * Measures one client with one shape in this process: `measured-run.ts <client> <shape> <brokers> <seconds>`.
  * Warms up for half of the time, then measures. Prints one line of JSON.
  */
 import { ownCpuMs } from '../runner/process-cpu.ts';
 import { kafkajsClient } from './kafkajs-client.ts';
 import { platformaticClient } from './platformatic-client.ts';
 import { seatlogClient } from './seatlog-client.ts';
-import { type ClientName, type MeasuredClient, type Shape, type ShapeName, SHAPES, topicFor } from './shapes.ts';
+import { type MeasuredClient, type SdkContender, type Shape, type ShapeName, SHAPES, topicFor } from './shapes.ts';
 
 export interface RunResult {
   readonly records: number;
@@ -16,7 +16,12 @@ export interface RunResult {
   readonly p50Micros: number | null;
 }
 
-const FACTORIES = { seatlog: seatlogClient, kafkajs: kafkajsClient, platformatic: platformaticClient };
+const FACTORIES = {
+  seatlog: (brokers: string) => seatlogClient(brokers, 1),
+  'seatlog-idempotent': (brokers: string) => seatlogClient(brokers, -1),
+  kafkajs: kafkajsClient,
+  platformatic: platformaticClient,
+};
 
 class Stopwatch {
   readonly #warmUpMs: number;
@@ -102,9 +107,9 @@ async function consume(client: MeasuredClient, shape: Shape, seconds: number): P
   return result ?? { records: 0, ms: 0, cpuMs: 0, p50Micros: null };
 }
 
-const [clientName, shapeName, brokers = '', seconds = '2', acks = '1'] = process.argv.slice(2);
+const [clientName, shapeName, brokers = '', seconds = '2'] = process.argv.slice(2);
 const shape = SHAPES[shapeName as ShapeName];
-const client = await FACTORIES[clientName as ClientName]({ brokers, acks: acks === '1' ? 1 : -1 });
+const client = await FACTORIES[clientName as SdkContender](brokers);
 const measure =
   shape.type === 'produce' ? produce(client, shape, Number(seconds)) : consume(client, shape, Number(seconds));
 console.log(JSON.stringify(await measure));

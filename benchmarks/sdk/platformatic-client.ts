@@ -1,15 +1,15 @@
 import { Consumer, Producer } from '@platformatic/kafka';
-import type { MeasuredClient, MeasuredClientOptions } from './shapes.ts';
+import type { MeasuredClient } from './shapes.ts';
 
 const RECORDS_PER_CHECK = 512;
 
-export function platformaticClient({ brokers, acks }: MeasuredClientOptions): MeasuredClient {
+export function platformaticClient(brokers: string): MeasuredClient {
   const bootstrapBrokers = brokers.split(',');
   const producer = new Producer({ clientId: 'bench', bootstrapBrokers });
   return {
     sender(topic, value, count) {
       const messages = Array.from({ length: count }, () => ({ topic, value, partition: 0 }));
-      return () => producer.send({ acks, messages });
+      return () => producer.send({ acks: 1, messages });
     },
     async consume(topic, onRecords) {
       const consumer = new Consumer({

@@ -1,7 +1,7 @@
 import { createClient } from '@seatlog/kafka-client';
-import type { MeasuredClient, MeasuredClientOptions } from './shapes.ts';
+import type { MeasuredClient } from './shapes.ts';
 
-export function seatlogClient({ brokers, acks }: MeasuredClientOptions): MeasuredClient {
+export function seatlogClient(brokers: string, acks: 1 | -1): MeasuredClient {
   const client = createClient({ brokers, clientId: 'bench' });
   const producer = client.producer({ acks });
   return {

@@ -1,5 +1,5 @@
-export type ClientName = 'seatlog' | 'kafkajs' | 'platformatic';
-export const CLIENTS: readonly ClientName[] = ['seatlog', 'platformatic', 'kafkajs'];
+export const CONTENDERS = ['seatlog', 'seatlog-idempotent', 'platformatic', 'kafkajs'] as const;
+export type SdkContender = (typeof CONTENDERS)[number];
 
 export type ShapeName = keyof typeof SHAPES;
 
@@ -29,11 +29,6 @@ export interface MeasuredClient {
    * Consumes from the beginning. Calls `onRecords` with the number of records and bytes received, until it returns true.
    */
   consume(topic: string, onRecords: (records: number, bytes: number) => boolean): Promise<void>;
-}
-
-export interface MeasuredClientOptions {
-  readonly brokers: string;
-  readonly acks: 1 | -1;
 }
 
 /** The stub broker derives the size of the records from the topic name. */
