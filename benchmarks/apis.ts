@@ -11,13 +11,12 @@ import { percent, printReport, table, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { inTurns, medians } from './runner/rounds.ts';
 import { setCpuQuota } from './sale/cpu-quota.ts';
+import { findPeak, STEP } from './sale/find-peak.ts';
 import { rehearse, WHOLE_SHOP } from './sale/rehearse.ts';
 import { startSale, startShop } from './sale/sale.ts';
 
 /** Each API gets this rate for `--seconds` before its quota applies, because V8's compilers would use up a small one. */
 const WARM_UP_RATE = 1000;
-/** The rate grows until the shop has missed it in several steps, because one can be an accident. */
-const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9, misses: 2 };
 const SEATS = 300_000;
 
 interface Shop {
@@ -52,13 +51,8 @@ async function sendOrders({ checkout, apis }: Shop): Promise<Figures> {
   for (let step = 1; step < apis; step += 1) await offer(WARM_UP_RATE, seconds);
   const warm = await offer(WARM_UP_RATE, seconds);
   for (const pid of pids) resources.use(setCpuQuota(pid, cores));
-  let peak = 0;
-  let misses = 0;
-  for (let rate = warm.accepted / warm.quotaShare; misses < STEP.misses; rate *= STEP.growth) {
-    const { accepted } = await offer(rate, STEP.seconds);
-    peak = Math.max(peak, accepted);
-    if (accepted <= rate * STEP.minServedShare) misses += 1;
-  }
+  const firstRate = warm.accepted / warm.quotaShare;
+  const peak = await findPeak(firstRate, async (rate) => (await offer(rate, STEP.seconds)).accepted);
   const { accepted, quotaShare } = await offer(peak * STEP.growth, seconds);
   // Far below 100 %, something other than the APIs was the limit.
   return { 'orders/s': accepted, '% of the quota used': 100 * quotaShare };

@@ -13,14 +13,13 @@ import { percent, printReport, table } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { limitCpu } from './sale/cpu-limit.ts';
 import { crowdRows, measureCrowds } from './sale/crowds.ts';
+import { findPeak, STEP } from './sale/find-peak.ts';
 import { startSale } from './sale/sale.ts';
 
 const FACTORS = [2, 10];
 const MIN_SHARE_OF_PEAK = 0.8;
 /** V8 optimizes for about this many orders, and its threads would take up to half of the API's share. */
 const WARM_UP = { rate: 1000, seconds: 4, orders: 25_000, maxSteps: 12 };
-/** The search for the peak ends after several missed steps, because one can be an accident. */
-const STEP = { seconds: 3, growth: 1.25, minServedShare: 0.9, misses: 2 };
 const RECOVERY_SECONDS = 5;
 /** The rate of normal operation, as a share of the peak. */
 const CALM_SHARE = 0.4;
@@ -56,14 +55,12 @@ for (let step = 1, orders = warmUp.counts.acked; step < WARM_UP.maxSteps && orde
   orders += warmUp.counts.acked;
 }
 using _limit = limitCpu(api, share);
-const steps = [];
-let rate = (1000 * share * warmUp.counts.acked) / warmUp.cpuMs / STEP.growth;
-for (let misses = 0; misses < STEP.misses; rate *= STEP.growth) {
+const steps: Awaited<ReturnType<typeof measure>>[] = [];
+const peak = await findPeak((1000 * share * warmUp.counts.acked) / warmUp.cpuMs / STEP.growth, async (rate) => {
   const step = await measure('rising', rate, STEP.seconds);
   steps.push(step);
-  if (step.acceptedPerSecond < rate * STEP.minServedShare) misses += 1;
-}
-const peak = Math.max(...steps.map(({ acceptedPerSecond }) => acceptedPerSecond));
+  return step.acceptedPerSecond;
+});
 steps.push(await measure('calm', peak * CALM_SHARE, STEP.seconds));
 for (const factor of FACTORS) {
   const overload = await measure(`${factor} times the peak`, peak * factor, seconds);
