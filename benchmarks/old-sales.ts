@@ -13,10 +13,10 @@ import { orderNumberOf } from '@seatlog/booking';
 import { CpuMeter, sum } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
 import { ownCpuMs, timed } from './runner/process-cpu.ts';
-import { median, printReport, table, thousands, times } from './runner/report.ts';
+import { median, MIB, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { residentBytes } from './runner/resident-memory.ts';
-import { repeat, takeTurns } from './runner/rounds.ts';
+import { inTurns, medians, repeat } from './runner/rounds.ts';
 import { measureTurn } from './sale/cost-per-order.ts';
 import { startShopWith } from './sale/old-shop.ts';
 import type { Sale } from './sale/sale.ts';
@@ -83,7 +83,7 @@ async function measureSearches(sale: Sale): Promise<Figures> {
   const name = `mira${orderNumberOf(orderId)}`;
   await askConsole(sale, `orders/${orderId}/mails`, { email: `${name}@example.org` });
   const microsOf = async (text: string): Promise<number> =>
-    1000 * median(await Array.fromAsync({ length: SEARCHES }, () => msOf(() => findOrder(sale, text))));
+    1000 * median(await repeat(SEARCHES, () => msOf(() => findOrder(sale, text))));
   return {
     'a search by address, µs': await microsOf(`${name}@example.org`),
     'a search by order number, µs': await microsOf(orderNumberOf(orderId)),
@@ -116,7 +116,7 @@ async function measureStart(sale: Sale): Promise<Figures> {
     await untilQuiet(sale);
   });
   const mebibytes = services.map(
-    (name) => [`memory of ${name}, MiB`, residentBytes(sale.pids.get(name) ?? 0) / 2 ** 20] as const,
+    (name) => [`memory of ${name}, MiB`, residentBytes(sale.pids.get(name) ?? 0) / MIB] as const,
   );
   return {
     'until all services are ready, ms': readyMs,
@@ -132,8 +132,8 @@ const folder = keep ?? temporary.path;
 await using old = await startShopWith({ events: events - 1, sold, orders }, folder, options);
 await using empty = await startShopWith({ events: 0, sold: 0, orders: 0 }, folder, options);
 
-function inBothShops(measure: (sale: Sale) => Promise<Figures>): Promise<Figures[][]> {
-  return repeat(rounds, (round) => takeTurns([empty, old], round, measure));
+async function inBothShops(measure: (sale: Sale) => Promise<Figures>): Promise<Figures[]> {
+  return (await inTurns([empty, old], rounds, measure)).map(({ turns }) => medians(turns));
 }
 
 await untilQuiet(old);
@@ -142,13 +142,12 @@ for (const sale of [old, empty]) await measureSelling(sale);
 const measurements = [
   await inBothShops(measureSelling),
   await inBothShops(measureSearches),
-  [await Promise.all([empty, old].map(measureIdle))],
+  await Promise.all([empty, old].map(measureIdle)),
   await inBothShops(measureStart),
 ];
-const rows = measurements.flatMap((pairs) =>
-  Object.keys(pairs[0]?.[0] ?? {}).map((name) => {
-    const none = median(pairs.map(([figures]) => figures?.[name] ?? 0));
-    const many = median(pairs.map(([, figures]) => figures?.[name] ?? 0));
+const rows = measurements.flatMap(([inEmpty = {}, inOld = {}]) =>
+  Object.entries(inEmpty).map(([name, none]) => {
+    const many = inOld[name] ?? 0;
     return { name, without: none, with: many, ratio: many / none };
   }),
 );

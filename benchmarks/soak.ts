@@ -7,8 +7,9 @@
 import { auditShop, waitUntilIdle } from '@seatlog/audit';
 import { procNumber } from '@seatlog/load-tests/instruments';
 import { configureSimulator } from '@seatlog/payments';
-import { printReport, table, thousands } from './runner/report.ts';
+import { MIB, printReport, table, thousands } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
+import { repeat } from './runner/rounds.ts';
 import { startSale } from './sale/sale.ts';
 
 const PROVIDER_MS = 800;
@@ -23,16 +24,14 @@ const seats = Math.ceil(rate * steps * STEP_SECONDS * SPARE_SEATS);
 await using sale = await startSale({ seats, paymentSimulator: { latencyMs: PROVIDER_MS } });
 /** Without mapped files, which the kernel can drop. */
 const memoryMiB = (pid: number): number => (procNumber(`${pid}/status`, /^RssAnon:\s+(\d+)/m) ?? Number.NaN) / 1024;
-const samples: ReadonlyMap<string, number>[] = [];
 let accepted = 0;
-for (let step = 1; step <= steps; step += 1) {
+const samples = await repeat(steps, async (step) => {
   const { counts, fromSchedule } = await sale.offer(rate, STEP_SECONDS);
   accepted += counts.acked;
-  samples.push(new Map([...sale.pids].map(([name, pid]) => [name, memoryMiB(pid)])));
-  console.error(
-    `${step * STEP_SECONDS} s: ${counts.acked} of ${counts.offered} accepted, p99 ${fromSchedule.p99.toFixed(0)} ms`,
-  );
-}
+  const seconds = (step + 1) * STEP_SECONDS;
+  console.error(`${seconds} s: ${counts.acked} of ${counts.offered} accepted, p99 ${fromSchedule.p99.toFixed(0)} ms`);
+  return new Map([...sale.pids].map(([name, pid]) => [name, memoryMiB(pid)]));
+});
 const isIdle = await waitUntilIdle(sale.endpoints);
 // The audit lists 100 payments per request.
 await configureSimulator(sale.endpoints.paymentSimulatorUrl ?? '', { latencyMs: 0 });
@@ -47,7 +46,7 @@ const quarter = (name: string, index: number): number =>
   );
 const processes = [...sale.pids.keys()].sort().map((name) => {
   const mebibytes = [1, 2, 3].map((index) => quarter(name, index));
-  return { name, mebibytes, bytesPerOrder: ((quarter(name, 3) - quarter(name, 1)) * 2 ** 20) / (accepted / 2) };
+  return { name, mebibytes, bytesPerOrder: ((quarter(name, 3) - quarter(name, 1)) * MIB) / (accepted / 2) };
 });
 printReport(
   `${table([
