@@ -2,11 +2,11 @@
  * One round: each kind of start and each memory state is measured once. The broker is killed right after its load.
  * There is no recovery point after that, so recovery has to check the whole segment.
  */
-import { rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { firstSegment } from '../log/log-under-test.ts';
 import { bareLoop, measureTime } from '../log/start-comparison.ts';
 import { peakResidentBytes, residentBytes } from '../runner/resident-memory.ts';
+import { temporaryFolder } from '../runner/temporary-folder.ts';
 import { createPartitions, loadBroker, peakOfBareServer } from './produce-load.ts';
 import { type ReadyProcess, startBareNode, startBrokerUntilReady, type StartTime } from './ready-process.ts';
 
@@ -50,35 +50,32 @@ export async function measureRound(directory: string): Promise<Footprint> {
   const bareNode = await startAndStop(startBareNode);
   const partitions = await startAndStop(() => startBrokerUntilReady(`${directory}/partitions`, 'stopped'));
   const bareServerUnderLoad = await peakOfBareServer(directory, LARGE_BYTES);
-  const large = `${directory}/large`;
-  try {
-    const loaded = await measureLoad(large);
-    const killed = await startAndStop(() => startBrokerUntilReady(large, 'killed'));
-    const loop = measureTime(() => bareLoop(firstSegment(`${large}/log`, loaded.topic)));
-    const stopped = await startAndStop(() => startBrokerUntilReady(large, 'stopped'));
-    return {
-      start: {
-        bareNode: bareNode.start,
-        empty: loaded.start,
-        partitions: partitions.start,
-        largeStopped: stopped.start,
-        largeKilled: killed.start,
-        bareLoop: { wallMs: loop.wall, cpuMs: loop.cpu },
-      },
-      resident: {
-        bareNode: bareNode.resident,
-        idle: loaded.idle,
-        partitions: partitions.resident,
-        bareServerUnderLoad,
-        underLoad: loaded.underLoad,
-        afterLoad: loaded.afterLoad,
-        largeStopped: stopped.resident,
-        largeKilled: killed.resident,
-      },
-    };
-  } finally {
-    rmSync(large, { recursive: true, force: true });
-  }
+  using folder = temporaryFolder('footprint-large');
+  const large = folder.path;
+  const loaded = await measureLoad(large);
+  const killed = await startAndStop(() => startBrokerUntilReady(large, 'killed'));
+  const loop = measureTime(() => bareLoop(firstSegment(`${large}/log`, loaded.topic)));
+  const stopped = await startAndStop(() => startBrokerUntilReady(large, 'stopped'));
+  return {
+    start: {
+      bareNode: bareNode.start,
+      empty: loaded.start,
+      partitions: partitions.start,
+      largeStopped: stopped.start,
+      largeKilled: killed.start,
+      bareLoop: { wallMs: loop.wall, cpuMs: loop.cpu },
+    },
+    resident: {
+      bareNode: bareNode.resident,
+      idle: loaded.idle,
+      partitions: partitions.resident,
+      bareServerUnderLoad,
+      underLoad: loaded.underLoad,
+      afterLoad: loaded.afterLoad,
+      largeStopped: stopped.resident,
+      largeKilled: killed.resident,
+    },
+  };
 }
 
 /**
