@@ -1,11 +1,12 @@
 import { devNull } from 'node:os';
 import { OperationError } from '@seatlog/runtime';
+import { escapeIdentifier } from 'pg';
 import { type Destination, destinationOf, fileIn, writeTo } from './backup-destination.ts';
 import type { Caller } from './caller.ts';
 import { explainUnreadable, readDump } from './dump-file.ts';
 import { installRemedy, PostgresPrograms } from './postgres-programs.ts';
 import { query } from './query.ts';
-import { describeDatabase, quoteName, type TargetDatabase } from './target-database.ts';
+import { describeDatabase, type TargetDatabase } from './target-database.ts';
 
 const MAX_DUMPS = 3;
 
@@ -57,10 +58,13 @@ export async function checkPgDump(programs: PostgresPrograms, { major }: TargetD
 }
 
 export async function dumpTables(programs: PostgresPrograms, database: TargetDatabase, file: string): Promise<void> {
-  const schema = quoteName(database.schema);
+  const schema = escapeIdentifier(database.schema);
   // pg_dump writes types and functions only as parts of their schema.
   const selected = database.hasTypesOrFunctions
-    ? [`--schema=${schema}`, ...database.otherTables.map((table) => `--exclude-table=${schema}.${quoteName(table)}`)]
-    : database.tables.map((table) => `--table=${schema}.${quoteName(table)}`);
+    ? [
+        `--schema=${schema}`,
+        ...database.otherTables.map((table) => `--exclude-table=${schema}.${escapeIdentifier(table)}`),
+      ]
+    : database.tables.map((table) => `--table=${schema}.${escapeIdentifier(table)}`);
   await programs.run('pg_dump', ['--format=custom', '--no-password', ...selected, `--file=${file}`, programs.database]);
 }

@@ -77,7 +77,3 @@ export function checkReplaceable({ name, schema, tables, isShop, dependents, may
       'drop that, and create it again after the restore',
     );
 }
-
-export function quoteName(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
-}

@@ -1,6 +1,6 @@
 /** Fits the script of pg_restore to the database that runs it. */
+import { escapeIdentifier } from 'pg';
 import type { DumpFile } from '../backup/dump-file.ts';
-import { quoteName } from '../backup/target-database.ts';
 
 /** The comment that pg_restore writes before each object, and after the last one. */
 const HEADING = /^-- (?:(?:Data for )?Name: (.*); Type: ([A-Z ]+); Schema: |PostgreSQL database dump complete)/;
@@ -52,7 +52,7 @@ export async function* fitScript(
 function mover(dump: DumpFile, schema: string): (line: string) => string {
   const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
   const source = asBytes(dump.schema);
-  const target = quoteName(asBytes(schema));
+  const target = escapeIdentifier(asBytes(schema));
   const created = asBytes(
     dump.entries
       .filter((entry) => HAS_NAME.test(entry))
@@ -60,7 +60,7 @@ function mover(dump: DumpFile, schema: string): (line: string) => string {
       .replaceAll('(', ' '),
   );
   const qualified = new RegExp(
-    `(?<![\\w"])(?:${RegExp.escape(quoteName(source))}|${RegExp.escape(source)})\\.(\\w+|"[^"]+")`,
+    `(?<![\\w"])(?:${RegExp.escape(escapeIdentifier(source))}|${RegExp.escape(source)})\\.(\\w+|"[^"]+")`,
     'g',
   );
   return (line) =>

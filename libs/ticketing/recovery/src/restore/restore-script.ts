@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { isOwnMigration, type Migration } from '@seatlog/booking-database';
 import { concurrentIndexesOf, type MigrationPlan, sqlInRestore, sqlToFinish } from '@seatlog/provisioning';
 import pg from 'pg';
+import { tablesAmong } from '../backup/dump-file.ts';
 import { inSchema, selectObjects } from '../backup/shop-objects.ts';
 import { requiredConsumers } from '../positions/consumers.ts';
 import { type AccessTransfer, sqlToKeepAccess, sqlToNoteAccess, sqlToSearchFirst } from './restore-access.ts';
@@ -15,9 +16,7 @@ const LOCK_ATTEMPTS = { count: 500, timeoutMs: 100 };
 export function sqlBeforeRestore(transfer: AccessTransfer): string {
   const { from, to, objects } = transfer;
   if (from !== to) return `CREATE SCHEMA ${escapeIdentifier(to)}; ${sqlToNoteAccess(transfer)}`;
-  const tables = objects.flatMap(({ type, name }) =>
-    type === 'TABLE' ? `${escapeIdentifier(to)}.${escapeIdentifier(name)}` : [],
-  );
+  const tables = tablesAmong(objects).map((name) => `${escapeIdentifier(to)}.${escapeIdentifier(name)}`);
   // A view must go before its tables, and the type of a column after them. CASCADE would also drop what is not the shop's.
   return `
     ${sqlToLock(tables)}

@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { isOwnMigration, MigrationError } from '@seatlog/booking-database';
 import type { MigrationSession } from '@seatlog/provisioning';
 import { OperationError } from '@seatlog/runtime';
+import { escapeIdentifier } from 'pg';
 import { type DumpFile, readDump } from '../backup/dump-file.ts';
 import type { PostgresPrograms } from '../backup/postgres-programs.ts';
 import { query } from '../backup/query.ts';
-import { quoteName, type TargetDatabase } from '../backup/target-database.ts';
+import type { TargetDatabase } from '../backup/target-database.ts';
 import { loadCopy } from './load-dump.ts';
 import { COPY_SCHEMA, migrateCopy } from './migrate-copy.ts';
 
@@ -59,7 +60,7 @@ export async function upgradeDump(
   try {
     const warnings = await loadCopy(programs, dump, target);
     await migrateCopy(session, dump.objects);
-    const options = ['--format=custom', '--no-password', `--schema=${quoteName(COPY_SCHEMA)}`, `--file=${file}`];
+    const options = ['--format=custom', '--no-password', `--schema=${escapeIdentifier(COPY_SCHEMA)}`, `--file=${file}`];
     await programs.run('pg_dump', [...options, programs.database]);
     const { createdAt, owner, tablesWithoutRows } = dump;
     return {
