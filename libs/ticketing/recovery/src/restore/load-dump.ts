@@ -24,6 +24,13 @@ const PSQL = ['--no-psqlrc', '--quiet', '--no-password', '--set=ON_ERROR_STOP=1'
 const LOADED = 'loaded';
 const PUBLISHED = /\d PUBLICATION TABLE /;
 
+/** A dump, the database that it is for, and the programs that load it there. */
+export interface DumpToLoad {
+  readonly dump: DumpFile;
+  readonly target: TargetDatabase;
+  readonly programs: PostgresPrograms;
+}
+
 interface Load {
   readonly schema: string;
   /** Returns the SQL that follows the migrations. */
@@ -42,14 +49,12 @@ export interface Trial {
 
 /** Changes nothing. By default, the trial has a schema of its own, where it locks nothing that the shop uses. */
 export async function tryDump(
-  programs: PostgresPrograms,
-  dump: DumpFile,
-  target: TargetDatabase,
+  { dump, target, programs }: DumpToLoad,
   schema = `seatlog_check_${randomBytes(6).toString('hex')}`,
 ): Promise<Trial> {
   const decide: Load['decide'] = () => Promise.resolve('ROLLBACK');
   const after: Load['after'] = (transfer) => sqlAfterRestore(transfer) + CONTENTS_SCRIPT;
-  const { lines, messages } = await load(programs, dump, target, { schema, after, decide });
+  const { lines, messages } = await load({ dump, target, programs }, { schema, after, decide });
   const warnings = [
     ...warningsIn(messages),
     ...dump.lacks.map((object) => `the backup lacks your ${object}, so it is not restored`),
@@ -59,21 +64,20 @@ export async function tryDump(
 
 /** `lastCheck` runs while the tables are locked, so the shop confirms no order between it and the commit. */
 export async function replaceTables(
-  programs: PostgresPrograms,
-  dump: DumpFile,
-  target: TargetDatabase,
+  { dump, target, programs }: DumpToLoad,
   lastCheck: (lostAccess: readonly string[]) => Promise<void>,
 ): Promise<void> {
   const decide: Load['decide'] = (lostAccess) => lastCheck(lostAccess).then(() => 'COMMIT');
-  await load(programs, dump, target, { schema: target.schema, after: sqlAfterRestore, decide });
+  await load({ dump, target, programs }, { schema: target.schema, after: sqlAfterRestore, decide });
 }
 
 /** Creates `COPY_SCHEMA` with the migrations of the release, but not those of a fork. Returns warnings as a trial does. */
-export async function loadCopy(programs: PostgresPrograms, dump: DumpFile, target: TargetDatabase): Promise<string[]> {
+export async function loadCopy({ dump, target, programs }: DumpToLoad): Promise<string[]> {
   const migrations = { ...dump.migrations, pending: dump.migrations.pending.filter((each) => !isOwnMigration(each)) };
   const entries = dump.entries.filter((entry) => !PUBLISHED.test(entry));
   const copy: Load = { schema: COPY_SCHEMA, after: () => '', decide: () => Promise.resolve('COMMIT') };
-  const warnings = warningsIn((await load(programs, { ...dump, entries, migrations }, target, copy)).messages);
+  const { messages } = await load({ dump: { ...dump, entries, migrations }, target, programs }, copy);
+  const warnings = warningsIn(messages);
   const losesPublications = !target.isShop && entries.length < dump.entries.length;
   return losesPublications ? [...warnings, 'the tables do not return to the publications of the backup'] : warnings;
 }
@@ -87,9 +91,7 @@ function lostAccessIn(lines: readonly string[]): string[] {
 }
 
 async function load(
-  programs: PostgresPrograms,
-  dump: DumpFile,
-  target: TargetDatabase,
+  { dump, target, programs }: DumpToLoad,
   { schema, after, decide }: Load,
 ): Promise<{ readonly lines: readonly string[]; readonly messages: string }> {
   const list = join(programs.folder, 'entries');

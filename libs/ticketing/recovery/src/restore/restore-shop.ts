@@ -6,12 +6,12 @@ import { type MigrationSession, openMigrationSession } from '@seatlog/provisioni
 import { errorMessage, OperationError } from '@seatlog/runtime';
 import { fileDestination, fileIn, writeTo } from '../backup/backup-destination.ts';
 import type { Caller } from '../backup/caller.ts';
-import { type DumpFile, readDump } from '../backup/dump-file.ts';
+import { readDump } from '../backup/dump-file.ts';
 import { PostgresPrograms, ProgramError } from '../backup/postgres-programs.ts';
 import { checkPgDump, dumpTables } from '../backup/take-backup.ts';
-import { checkReplaceable, describeDatabase, type TargetDatabase } from '../backup/target-database.ts';
+import { checkReplaceable, describeDatabase } from '../backup/target-database.ts';
 import { openBackup } from './backup-source.ts';
-import { replaceTables, type Trial, tryDump } from './load-dump.ts';
+import { type DumpToLoad, replaceTables, type Trial, tryDump } from './load-dump.ts';
 import { previewReplay, type ReplayPreview, type ShopBrokers } from './replay-preview.ts';
 import { findHarms, type Harm, type PlanFacts, undoHarm } from './restore-plan.ts';
 import { readContents, type ShopContents } from './shop-contents.ts';
@@ -48,14 +48,11 @@ export interface RestoreDialogue {
   showRestored(backup: ShopContents, isMigrated: boolean, undoFile: string | null): Promise<void>;
 }
 
-interface Restore {
+interface Restore extends DumpToLoad {
   readonly caller: Caller;
   readonly dialogue: RestoreDialogue;
   readonly options: RestoreOptions;
   readonly shop: ShopToRestore;
-  readonly target: TargetDatabase;
-  readonly programs: PostgresPrograms;
-  readonly dump: DumpFile;
 }
 
 export async function restoreShop(
@@ -93,23 +90,21 @@ function lockSchema({ caller, shop }: Restore): Promise<MigrationSession> {
 }
 
 async function runTrial(restore: Restore): Promise<Trial> {
-  const { target, programs, dump } = restore;
-  if (!target.mayCreateSchema) return tryInPlace(restore, 'This user cannot create a schema');
-  const trial = await tryDump(programs, dump, target);
+  if (!restore.target.mayCreateSchema) return tryInPlace(restore, 'This user cannot create a schema');
+  const trial = await tryDump(restore);
   // An object that a migration has skipped cannot get its owner, which looks like a loss of access.
   const isInDoubt = trial.lostAccess.length > 0 && seesPresentShop(restore);
   return isInDoubt ? tryInPlace(restore, 'Your migrations can see the present tables') : trial;
 }
 
 async function tryInPlace(restore: Restore, reason: string): Promise<Trial> {
-  const { caller, target, programs, dump } = restore;
-  caller.note(`${reason}, so the shop waits during the check.`);
+  restore.caller.note(`${reason}, so the shop waits during the check.`);
   await using _session = await lockSchema(restore);
-  return await tryDump(programs, dump, target, target.schema);
+  return await tryDump(restore, restore.target.schema);
 }
 
 async function tryUpgradedDump(restore: Restore, failure: unknown): Promise<Trial> {
-  const { caller, target, programs, dump } = restore;
+  const { caller, shop, target, programs, dump } = restore;
   if (!(failure instanceof ProgramError) || !dump.migrations.pending.some(isOwnMigration)) throw failure;
   const obstacle = obstacleToCopy(restore);
   if (obstacle !== null) {
@@ -119,8 +114,8 @@ async function tryUpgradedDump(restore: Restore, failure: unknown): Promise<Tria
   caller.note('The check has failed in one transaction, so your migrations run on a copy of the backup.');
   await checkPgDump(programs, target);
   await using session = await lockSchema(restore);
-  const upgraded = await upgradeDump(restore, session);
-  const trial = await tryDump(programs, upgraded.dump, target);
+  const upgraded = await upgradeDump(restore, shop.databaseUrl, session);
+  const trial = await tryDump({ dump: upgraded.dump, target, programs });
   return { ...trial, warnings: [...upgraded.warnings, ...trial.warnings] };
 }
 
@@ -160,7 +155,7 @@ async function execute(restore: Restore, facts: PlanFacts, trial: Trial): Promis
   const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
   // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
   const present = await readContents(shop.databaseUrl);
-  await replaceTables(programs, trial.dump, target, async (lostAccess) => {
+  await replaceTables({ dump: trial.dump, target, programs }, async (lostAccess) => {
     const harms = findHarms({ ...facts, present, lostAccess, replay: await readLog(restore, facts.backup) });
     await judge(
       restore,

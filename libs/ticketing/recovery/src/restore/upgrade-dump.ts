@@ -10,10 +10,8 @@ import type { MigrationSession } from '@seatlog/provisioning';
 import { OperationError } from '@seatlog/runtime';
 import { escapeIdentifier } from 'pg';
 import { type DumpFile, readDump } from '../backup/dump-file.ts';
-import type { PostgresPrograms } from '../backup/postgres-programs.ts';
 import { query } from '../backup/query.ts';
-import type { TargetDatabase } from '../backup/target-database.ts';
-import { loadCopy } from './load-dump.ts';
+import { type DumpToLoad, loadCopy } from './load-dump.ts';
 import { COPY_SCHEMA, migrateCopy } from './migrate-copy.ts';
 
 export const WITHOUT_OWN_MIGRATIONS =
@@ -28,20 +26,13 @@ const CATALOGS = [
 ];
 const READS_CATALOGS = new RegExp(`\\b(${CATALOGS.join('|')})\\b`, 'i');
 
-interface Upgrade {
-  readonly shop: { readonly databaseUrl: string };
-  readonly target: TargetDatabase;
-  readonly programs: PostgresPrograms;
-  readonly dump: DumpFile;
-}
-
 /** Whether a migration in another schema could find an object of the present shop, and therefore skip its work. */
-export function seesPresentShop({ target, dump }: Upgrade): boolean {
+export function seesPresentShop({ target, dump }: DumpToLoad): boolean {
   return target.isShop && dump.migrations.pending.some((each) => isOwnMigration(each) && READS_CATALOGS.test(each.sql));
 }
 
 /** Returns why the dump cannot be migrated in a copy, or null if it can. */
-export function obstacleToCopy(upgrade: Upgrade): string | null {
+export function obstacleToCopy(upgrade: DumpToLoad): string | null {
   const { target } = upgrade;
   if (!target.mayCreateSchema) return 'this user cannot create a schema';
   if (target.publishesAllTables) return 'a publication of all tables would send it to its subscribers';
@@ -50,15 +41,16 @@ export function obstacleToCopy(upgrade: Upgrade): string | null {
 
 /** Returns a dump without pending migrations. The tables of the shop stay as they are. */
 export async function upgradeDump(
-  { shop, target, programs, dump }: Upgrade,
+  { dump, target, programs }: DumpToLoad,
+  databaseUrl: string,
   session: MigrationSession,
 ): Promise<{ readonly dump: DumpFile; readonly warnings: readonly string[] }> {
   // An interruption closes the session, so this has a connection of its own.
-  const dropCopy = () => query(shop.databaseUrl, `DROP SCHEMA IF EXISTS ${COPY_SCHEMA} CASCADE`);
+  const dropCopy = () => query(databaseUrl, `DROP SCHEMA IF EXISTS ${COPY_SCHEMA} CASCADE`);
   const file = join(programs.folder, 'upgraded');
   await dropCopy();
   try {
-    const warnings = await loadCopy(programs, dump, target);
+    const warnings = await loadCopy({ dump, target, programs });
     await migrateCopy(session, dump.objects);
     const options = ['--format=custom', '--no-password', `--schema=${escapeIdentifier(COPY_SCHEMA)}`, `--file=${file}`];
     await programs.run('pg_dump', [...options, programs.database]);
