@@ -1,7 +1,7 @@
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
 import { isDatabaseTimeout, TARGET_BATCH_MS } from '@seatlog/booking-database';
 import type { AnyTopic, KafkaClient } from '@seatlog/kafka-client';
-import { Gauge, type Logger, type Registry } from '@seatlog/service';
+import { addLabelledGauge, type Logger, type Registry } from '@seatlog/service';
 import { isTransient } from './parking.ts';
 import type { PositionRepository } from './position-repository.ts';
 import type { RestoreWatch } from './restore-watch.ts';
@@ -55,17 +55,10 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   }
 
   #addMetric(): void {
-    const all = this.#all;
-    this.#registry.registerMetric(
-      new Gauge({
-        name: 'seatlog_replay_remaining_records',
-        help: 'Records that a restored database lacks, by consumer',
-        labelNames: ['consumer'],
-        registers: [],
-        collect() {
-          for (const [consumer, { remaining }] of all) this.set({ consumer }, remaining);
-        },
-      }),
+    const name = 'seatlog_replay_remaining_records';
+    const help = 'Records that a restored database lacks, by consumer';
+    addLabelledGauge(this.#registry, { name, help, labelNames: ['consumer'] }, async () =>
+      Array.from(this.#all, ([consumer, { remaining }]) => [{ consumer }, remaining]),
     );
   }
 }
