@@ -17,14 +17,10 @@ export async function skipMissingRecords(
 ): Promise<void> {
   const { log } = await compareWithLog(positions, client, consumer);
   const before = await positions.read(consumer.name);
-  const after = gapsBetween(before, log)
-    .map(({ partition, from, until, deleted }) => ({
-      partition,
-      from,
-      offset: which === 'all' ? until : from + deleted,
-    }))
-    .filter(({ from, offset }) => offset > from)
-    .map(({ partition, offset }) => ({ partition, topicId: log.topicId, offset }));
+  const after = gapsBetween(before, log).flatMap(({ partition, from, until, deleted }) => {
+    const offset = which === 'all' ? until : from + deleted;
+    return offset > from ? [{ partition, topicId: log.topicId, offset }] : [];
+  });
   if (which === 'all') await positions.replace(consumer.name, before, after);
   else await positions.replaceAfterLoss(consumer, before, after);
 }

@@ -7,7 +7,7 @@ import type { AnyTopic, ConsumedRecord, KafkaClient } from '@seatlog/kafka-clien
 import { abortable, systemSleep } from '@seatlog/runtime';
 import { type Logger, placeOf } from '@seatlog/service';
 import { CatchUpLoop, WAIT_MS } from './catch-up-loop.ts';
-import { CheckedPosition, type MoveCondition, PositionMovedError } from './checked-position.ts';
+import { CheckedPosition, type MoveCondition, type PositionContext, PositionMovedError } from './checked-position.ts';
 import { ConsumerReplay, type ReplayOptions } from './consumer-replay.ts';
 import { applyOrPark, type BatchHandler, type CallContext } from './parking.ts';
 import type { PositionRepository, Repositories } from './position-repository.ts';
@@ -25,9 +25,7 @@ export interface StoredPositionOptions<T extends AnyTopic> extends ReplayOptions
 }
 
 export class StoredPosition<T extends AnyTopic> {
-  readonly #name: string;
-  readonly #watch: RestoreWatch;
-  readonly #logger: Logger;
+  readonly #context: PositionContext;
   readonly #position: CheckedPosition;
   readonly #loop: CatchUpLoop<T>;
   readonly #patience = new Patience();
@@ -42,9 +40,7 @@ export class StoredPosition<T extends AnyTopic> {
   ) {
     const identity = { name: options.name, topic: options.topic.name, group: options.group };
     const context = { identity, positions, watch, client, logger };
-    this.#name = options.name;
-    this.#watch = watch;
-    this.#logger = logger;
+    this.#context = context;
     this.#position = new CheckedPosition(context);
     this.#loop = new CatchUpLoop(context, this.#position, new ConsumerReplay(context, this.#position, options));
     watch.add(identity);
@@ -78,8 +74,9 @@ export class StoredPosition<T extends AnyTopic> {
     const [first] = parked;
     if (first === undefined) return;
     const { record, code, error } = first;
-    const fields = { consumer: this.#name, records: parked.length, first: placeOf(record), code, error };
-    this.#logger.error(fields, 'cannot process records, so they are parked');
+    const { identity, logger } = this.#context;
+    const fields = { consumer: identity.name, records: parked.length, first: placeOf(record), code, error };
+    logger.error(fields, 'cannot process records, so they are parked');
   }
 
   async #movePast<Result>(
@@ -87,9 +84,10 @@ export class StoredPosition<T extends AnyTopic> {
     work: (repositories: Repositories) => Promise<Result>,
     signal?: AbortSignal,
   ): Promise<Result> {
+    const { identity, watch } = this.#context;
     const firsts = new Map(records.toReversed().map(({ partition, offset }) => [partition, offset]));
     const allows: MoveCondition = (before, evidence, isSpotCheck) =>
-      stepOf(this.#name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before, isSpotCheck);
+      stepOf(identity.name, before, evidence) === 'apply' && this.#position.isContinuedBy(firsts, before, isSpotCheck);
     const aborted = AbortSignal.any([this.#loop.signal, ...(signal === undefined ? [] : [signal])]);
     const move = (): Promise<Result> => {
       aborted.throwIfAborted();
@@ -97,7 +95,7 @@ export class StoredPosition<T extends AnyTopic> {
     };
     for (let attempt = 1; ; attempt += 1) {
       // The transactions of a busy consumer keep the evidence fresh, so it does not wait for the brokers.
-      if (performance.now() - this.#advancedAt >= MAX_EVIDENCE_AGE_MS) await abortable(this.#watch.refresh(), aborted);
+      if (performance.now() - this.#advancedAt >= MAX_EVIDENCE_AGE_MS) await abortable(watch.refresh(), aborted);
       try {
         const result = await (records.length === 1
           ? this.#patience.run(move)
