@@ -24,30 +24,30 @@ export async function collectFacts(
   journal: readonly JournalEntry[] | null,
   scope?: Scope,
 ): Promise<AuditFacts> {
-  const client = createClient({
-    brokers: endpoints.brokers,
+  await using client = connect(endpoints.brokers);
+  // First, so that the database has the effect of every record that counts as read.
+  const lags = await collectLags(client);
+  const hasDiverged = await hasLogDiverged(endpoints.databaseUrl, client);
+  const database = await collectDatabase(endpoints.databaseUrl, scope?.eventIds);
+  const logScope = scope && { ...scope, references: referencesOf(database) };
+  const [log, locks] = await Promise.all([
+    collectLog(client, logScope, new Set(database.resolved)),
+    collectLocks(endpoints.redisUrl, database.seatIds),
+  ]);
+  const isLost = (database.logLosses ?? []).length > 0;
+  const truncatedTopics = isLost ? new Set(OTHER_TOPICS) : log.truncatedTopics;
+  const provider = await collectProvider(client, { database, log }, endpoints, scope);
+  const lostAddresses = await collectLostAddresses(endpoints, { database, log });
+  return { journal, database, log: { ...log, truncatedTopics }, locks, lags, provider, hasDiverged, lostAddresses };
+}
+
+export function connect(brokers: string): KafkaClient {
+  return createClient({
+    brokers,
     clientId: 'seatlog-audit',
     ...securityFromEnvironment(),
     allowAutoTopicCreation: false,
   });
-  try {
-    // First, so that the database has the effect of every record that counts as read.
-    const lags = await collectLags(client);
-    const hasDiverged = await hasLogDiverged(endpoints.databaseUrl, client);
-    const database = await collectDatabase(endpoints.databaseUrl, scope?.eventIds);
-    const logScope = scope && { ...scope, references: referencesOf(database) };
-    const [log, locks] = await Promise.all([
-      collectLog(client, logScope, new Set(database.resolved)),
-      collectLocks(endpoints.redisUrl, database.seatIds),
-    ]);
-    const isLost = (database.logLosses ?? []).length > 0;
-    const truncatedTopics = isLost ? new Set(OTHER_TOPICS) : log.truncatedTopics;
-    const provider = await collectProvider(client, { database, log }, endpoints, scope);
-    const lostAddresses = await collectLostAddresses(endpoints, { database, log });
-    return { journal, database, log: { ...log, truncatedTopics }, locks, lags, provider, hasDiverged, lostAddresses };
-  } finally {
-    await client.close();
-  }
 }
 
 async function hasLogDiverged(url: string, client: KafkaClient): Promise<boolean> {

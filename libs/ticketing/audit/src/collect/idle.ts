@@ -1,9 +1,8 @@
 import { reservationEvents } from '@seatlog/booking';
-import { createClient, type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import type { AuditFacts, LagFact } from '../facts.ts';
-import { type AuditedShop, collectFacts } from './collect-facts.ts';
+import { type AuditedShop, collectFacts, connect } from './collect-facts.ts';
 import { collectLags } from './lag-facts.ts';
 import { fetchOffsetRanges } from './log-facts.ts';
 import type { Scope } from './scopes.ts';
@@ -40,7 +39,7 @@ export async function waitUntilIdle(
   timeoutMs = IDLE_TIMEOUT_MS,
   scope?: Scope,
 ): Promise<boolean> {
-  const client = connect(endpoints.brokers);
+  await using client = connect(endpoints.brokers);
   const seemsIdle = async (): Promise<boolean> =>
     hasNoLag(await collectLags(client)) &&
     (await query(endpoints.databaseUrl, IS_IDLE, [scope?.eventIds ?? null])).rows[0]?.['isIdle'] === true;
@@ -51,17 +50,13 @@ export async function waitUntilIdle(
       ({ rows }) => Number(rows[0]?.['count']),
       () => 0,
     );
-  try {
-    // After a restore, each payment is looked up within the provider's rate limit. That may take any time while it advances.
-    for (let previous = Infinity; ; ) {
-      if (await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false))
-        return true;
-      const remaining = await countReplayed();
-      if (timeoutMs === 0 || remaining === 0 || remaining >= previous) return false;
-      previous = remaining;
-    }
-  } finally {
-    await client.close();
+  // After a restore, each payment is looked up within the provider's rate limit. That may take any time while it advances.
+  for (let previous = Infinity; ; ) {
+    if (await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false))
+      return true;
+    const remaining = await countReplayed();
+    if (timeoutMs === 0 || remaining === 0 || remaining >= previous) return false;
+    previous = remaining;
   }
 }
 
@@ -91,15 +86,6 @@ export async function collectWhenIdle(
 export async function countOrderRecords(brokers: string): Promise<number> {
   await using client = connect(brokers);
   return (await fetchOffsetRanges(client.admin(), reservationEvents.name)).reduce((sum, { end }) => sum + end, 0);
-}
-
-function connect(brokers: string): KafkaClient {
-  return createClient({
-    brokers,
-    clientId: 'seatlog-audit',
-    ...securityFromEnvironment(),
-    allowAutoTopicCreation: false,
-  });
 }
 
 function hasNoLag(lags: readonly LagFact[]): boolean {

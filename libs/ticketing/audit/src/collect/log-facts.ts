@@ -10,6 +10,7 @@ import {
 import { type Admin, batchesUntil, type Codec, type ConsumedRecord, type KafkaClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import { attemptOf } from '@seatlog/payments';
+import { listPartitions } from '@seatlog/recovery';
 import type { Logged, LogFacts } from '../facts.ts';
 import type { Scope } from './scopes.ts';
 
@@ -33,37 +34,33 @@ export async function collectLog(
   scope?: LogScope,
   resolved: ReadonlySet<string> = new Set(),
 ): Promise<LogFacts> {
-  const admin = client.admin();
-  try {
-    const offsetRanges = await fetchOffsetRanges(admin, reservationEvents.name);
-    const truncatedTopics = new Set<string>();
-    const read = async <V>(topic: string, since: number, select: Select<V>): Promise<readonly Logged<V>[]> => {
-      const ranges = topic === reservationEvents.name ? offsetRanges : await fetchOffsetRanges(admin, topic);
-      if (ranges.some(({ first }) => first > 0)) truncatedTopics.add(topic);
-      return readAll(client, topic, since > 0 ? await skipUntil(admin, topic, ranges, since) : ranges, select);
-    };
-    const readValues = <V>(
-      { name, value: codec }: { readonly name: string; readonly value: Codec<never, V> },
-      isWanted: (value: V) => boolean,
-    ) =>
-      read(name, scope?.since ?? 0, (record) => {
-        const value = decodeValue(record, codec, resolved);
-        return value !== undefined && (scope === undefined || isWanted(value)) ? value : undefined;
-      });
-    const eventIds = new Set(scope?.eventIds);
-    const isOfEvents = ({ eventId }: { readonly eventId: string }): boolean => eventIds.has(eventId);
-    return {
-      reservationEvents: await readValues(reservationEvents, isOfEvents),
-      refundEvents: await readValues(refundEvents, isOfEvents),
-      payments: await readValues(simulatedPayments, paymentFilter(eventIds, scope?.references ?? [])),
-      waitingRoom: await readValues(waitingRoom, isOfEvents),
-      deadLetters: await read(reservationDeadLetters.name, 0, originOf),
-      firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
-      truncatedTopics,
-    };
-  } finally {
-    await admin.close();
-  }
+  await using admin = client.admin();
+  const offsetRanges = await fetchOffsetRanges(admin, reservationEvents.name);
+  const truncatedTopics = new Set<string>();
+  const read = async <V>(topic: string, since: number, select: Select<V>): Promise<readonly Logged<V>[]> => {
+    const ranges = topic === reservationEvents.name ? offsetRanges : await fetchOffsetRanges(admin, topic);
+    if (ranges.some(({ first }) => first > 0)) truncatedTopics.add(topic);
+    return readAll(client, topic, since > 0 ? await skipUntil(admin, topic, ranges, since) : ranges, select);
+  };
+  const readValues = <V>(
+    { name, value: codec }: { readonly name: string; readonly value: Codec<never, V> },
+    isWanted: (value: V) => boolean,
+  ) =>
+    read(name, scope?.since ?? 0, (record) => {
+      const value = decodeValue(record, codec, resolved);
+      return value !== undefined && (scope === undefined || isWanted(value)) ? value : undefined;
+    });
+  const eventIds = new Set(scope?.eventIds);
+  const isOfEvents = ({ eventId }: { readonly eventId: string }): boolean => eventIds.has(eventId);
+  return {
+    reservationEvents: await readValues(reservationEvents, isOfEvents),
+    refundEvents: await readValues(refundEvents, isOfEvents),
+    payments: await readValues(simulatedPayments, paymentFilter(eventIds, scope?.references ?? [])),
+    waitingRoom: await readValues(waitingRoom, isOfEvents),
+    deadLetters: await read(reservationDeadLetters.name, 0, originOf),
+    firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
+    truncatedTopics,
+  };
 }
 
 /** The first two releases wrote authorizations without their event. Those and the cancellations are kept in any case. */
@@ -115,8 +112,7 @@ async function skipUntil(
 }
 
 export async function fetchOffsetRanges(admin: Admin, topic: string): Promise<readonly OffsetRange[]> {
-  const [description] = await admin.describeTopics([topic]);
-  const partitions = (description?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+  const partitions = await listPartitions(admin, [topic]);
   const [first, end] = await Promise.all([
     admin.listOffsets(partitions, 'earliest'),
     admin.listOffsets(partitions, 'latest'),
