@@ -1,13 +1,11 @@
 import type {
-  Money,
-  OrderSeat,
-  OrderStatus,
   Payment,
   PaymentEntry,
   QueueRecord,
   RefundRequested,
   ReservationEvent,
-  ReservationStatus,
+  StoredOrder,
+  StoredReservation,
 } from '@seatlog/booking';
 import type { ProviderName, ProviderPayment } from '@seatlog/payments';
 import type { JournalEntry } from './journal.ts';
@@ -17,24 +15,10 @@ export interface LogPosition {
   readonly offset: number;
 }
 
-export interface OrderFact {
-  readonly orderId: string;
-  readonly userId: string;
-  readonly seats: readonly OrderSeat[];
-  readonly status: OrderStatus;
-  readonly reason: string | null;
-  readonly paymentReference: string | null;
-}
+export type OrderFact = Pick<StoredOrder, 'orderId' | 'userId' | 'seats' | 'status' | 'reason' | 'paymentReference'>;
 
-export interface ReservationFact {
-  readonly reservationId: string;
-  readonly orderId: string;
-  readonly seatId: string;
-  readonly userId: string;
-  readonly epoch: number;
-  readonly status: ReservationStatus;
+export interface ReservationFact extends Omit<StoredReservation, 'eventId' | 'reason'> {
   readonly reason: string | null;
-  readonly price: Money;
   /** Time of its first record. If that was missing, the time up to which the worker had read the log. */
   readonly occurredAt: number;
   /** The first record of this reservation; null if it was recorded without one, or before the brokers lost their data. */
@@ -48,12 +32,8 @@ export interface ReservationFact {
   readonly mayHaveBeenWithdrawn?: boolean;
 }
 
-export interface RefundFact {
-  readonly refundId: string;
-  readonly reservationId: string;
-  readonly orderId: string;
-  readonly price: Money;
-  readonly reason: string;
+export interface RefundFact
+  extends Pick<RefundRequested, 'refundId' | 'reservationId' | 'orderId' | 'price' | 'reason'> {
   /** Null if the refund was requested before the payment was known. */
   readonly paymentReference: string | null;
 }

@@ -16,8 +16,9 @@ export {
   minChargeOf,
   moneySchema,
   totalSchema,
-  type Money,
 } from './payments/money.ts';
+/** @public The amounts in the records have this type, so the consumers of a fork may import it. */
+export type { Money } from './payments/money.ts';
 export {
   refundRequestedSchema,
   userIdSchema,

@@ -8,7 +8,7 @@ import {
 } from '@seatlog/booking';
 import { DEFAULT_DURATION_MS } from '@seatlog/seating-plans/definitions';
 import pg from 'pg';
-import type { DatabaseFacts, PaymentFact } from '../facts.ts';
+import type { DatabaseFacts, OrderFact, PaymentFact, RefundFact, ReservationFact } from '../facts.ts';
 
 interface OrderRow {
   readonly id: string;
@@ -124,7 +124,7 @@ export async function collectDatabase(databaseUrl: string, eventIds?: readonly s
   }
 }
 
-function toOrder(row: OrderRow): DatabaseFacts['orders'][number] {
+function toOrder(row: OrderRow): OrderFact {
   return {
     orderId: row.id,
     userId: row.user_id,
@@ -135,11 +135,7 @@ function toOrder(row: OrderRow): DatabaseFacts['orders'][number] {
   };
 }
 
-function toReservation(
-  row: ReservationRow,
-  isOlderThanLog: boolean,
-  wasAdmitted: boolean,
-): DatabaseFacts['reservations'][number] {
+function toReservation(row: ReservationRow, isOlderThanLog: boolean, wasAdmitted: boolean): ReservationFact {
   const { source_partition: partition, source_offset: offset } = row;
   return {
     reservationId: row.id,
@@ -159,7 +155,7 @@ function toReservation(
   };
 }
 
-function toRefund(row: RefundRow): DatabaseFacts['refunds'][number] {
+function toRefund(row: RefundRow): RefundFact {
   return {
     refundId: row.id,
     reservationId: row.reservation_id,
