@@ -28,7 +28,6 @@
  *
  * If Redis is unavailable, every call rejects with a `SeatLockError` within the command timeout.
  */
-import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SeatUpdate } from '@seatlog/booking';
 import { type AcceptedOrder, responseOf, scanAcceptedOrders } from './accepted-orders.ts';
@@ -69,14 +68,10 @@ export interface SeatLockOptions extends RedisConnectionOptions {
   readonly lockTtlMs: number;
   /** How long a request owns its attempt before another request may resume it. Default 15 s. */
   readonly leaseMs?: number | undefined;
-  /** How long a response is stored for its idempotency key. Default 24 h. */
-  readonly requestTtlMs?: number;
   /** How long a basket holds its seats, and by how long an extension extends that. Default 4 minutes. */
   readonly basketHoldMs?: number | undefined;
   /** How often `connect` tries to reach Redis, every half a second. Default 1. */
   readonly connectAttempts?: number;
-  /** Returns a random text without `|`. Default: a random UUID. */
-  readonly randomId?: () => string;
 }
 
 const CONNECT_PAUSE_MS = 500;
@@ -84,7 +79,6 @@ const DEFAULT_LEASE_MS = 15_000;
 const DEFAULT_BASKET_HOLD_MS = 4 * 60 * 1000;
 /** The checkout calls `awaitBuyer` with less than this. */
 const MAX_PAYMENT_HOLD_MS = 11 * 60 * 1000;
-const DEFAULT_REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 
 export class SeatLock {
   readonly checkouts: CheckoutStore;
@@ -104,9 +98,7 @@ export class SeatLock {
     const settings = {
       lockTtlMs: options.lockTtlMs,
       leaseMs: options.leaseMs ?? DEFAULT_LEASE_MS,
-      requestTtlMs: options.requestTtlMs ?? DEFAULT_REQUEST_TTL_MS,
       basketHoldMs: options.basketHoldMs ?? DEFAULT_BASKET_HOLD_MS,
-      randomId: options.randomId ?? randomUUID,
     };
     this.checkouts = new CheckoutStore(redis);
     this.contacts = new PendingContacts(redis);

@@ -2,6 +2,7 @@
  * Transitions of seats that share a hash tag, each in one script. That covers whole orders and baskets on a single server,
  * and one section of them on a Redis Cluster. `SeatLock` documents the methods.
  */
+import { randomUUID } from 'node:crypto';
 import { seatLabelOf } from '@seatlog/booking';
 import { parseAcquireReply, toOverLimit } from './acquire-reply.ts';
 import { parseBasketPart, parseBasketReply, parseExtensionReply } from './basket-reply.ts';
@@ -22,6 +23,8 @@ import type {
 } from './types.ts';
 
 export const MAX_EXTENSIONS = 10;
+/** How long a response is stored for its idempotency key. */
+export const REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 /** The time for another attempt, if a payment fails near or after the deadline of its basket. */
 const RETRY_HOLD_MS = 120_000;
 
@@ -29,9 +32,7 @@ const RETRY_HOLD_MS = 120_000;
 export interface LockSettings {
   readonly lockTtlMs: number;
   readonly leaseMs: number;
-  readonly requestTtlMs: number;
   readonly basketHoldMs: number;
-  readonly randomId: () => string;
 }
 
 /** Connects the seats of one hash tag with the rest of their order. See lua/acquire.lua. */
@@ -79,7 +80,7 @@ export class SlotLocks {
         claim,
         this.#settings.lockTtlMs,
         this.#settings.leaseMs,
-        this.#settings.requestTtlMs,
+        REQUEST_TTL_MS,
         request.basketToken ?? '',
         limitsOf(holders),
         scope.seatSet,
@@ -95,7 +96,7 @@ export class SlotLocks {
   }
 
   async complete(attempt: Attempt, response: string, paymentReference: string): Promise<boolean> {
-    const values = [attempt.claim, response, this.#settings.requestTtlMs, paymentReference];
+    const values = [attempt.claim, response, REQUEST_TTL_MS, paymentReference];
     return (await runScript(this.#redis, 'complete', [attempt.requestKey], values)) === 1;
   }
 
@@ -127,7 +128,7 @@ export class SlotLocks {
 
   async release(attempt: Attempt, declineReason?: string): Promise<boolean> {
     const keys = [changesKey(attempt.tag), attempt.requestKey, attempt.basketKey, ...seatKeysOf(attempt)];
-    const decline = declineReason === undefined ? [] : ['declined', declineReason, this.#settings.requestTtlMs];
+    const decline = declineReason === undefined ? [] : ['declined', declineReason, REQUEST_TTL_MS];
     return (await runScript(this.#redis, 'release', keys, [attempt.claim, this.#retryHoldMs, ...decline])) === 1;
   }
 
@@ -147,7 +148,7 @@ export class SlotLocks {
       [
         sessionId,
         request.token ?? '',
-        scope?.token ?? this.#settings.randomId(),
+        scope?.token ?? randomUUID(),
         Math.min(this.#settings.basketHoldMs, request.maxHoldMs ?? Infinity),
         scope?.hold.extensionsLeft ?? MAX_EXTENSIONS,
         limitsOf(holders),
@@ -177,11 +178,10 @@ export class SlotLocks {
   }
 
   #wholeOrder({ eventId, seatIds, token }: AcquireRequest): OrderScope {
-    const { randomId } = this.#settings;
     return {
       tag: eventId,
-      claim: randomId(),
-      token: token ?? randomId(),
+      claim: randomUUID(),
+      token: token ?? randomUUID(),
       seatSet: String(seatIds.length),
       role: 'first',
     };

@@ -1,4 +1,5 @@
 /** Baskets on a Redis Cluster. A basket has one part per section, and all parts have the same token and deadline. */
+import { randomUUID } from 'node:crypto';
 import { sectionOf } from '@seatlog/booking';
 import { sectionsKey } from '../keys.ts';
 import type { RedisClient } from '../redis-connection.ts';
@@ -21,7 +22,7 @@ export class SectionBaskets {
     const parts = await this.#readParts(request.eventId, request.sessionId, request.seatIds.map(sectionOf));
     const current = findHeld(parts, request.token);
     if (current === undefined && request.token !== undefined) return { type: 'gone' };
-    const token = current?.token ?? this.#settings.randomId();
+    const token = current?.token ?? randomUUID();
     const hold = current?.hold ?? this.#holdFrom(parts[0]?.hold.now ?? Date.now(), MAX_EXTENSIONS, request.maxHoldMs);
     const put = (seats: readonly string[], added: readonly string[], into = parts, isAllOrNone = false) =>
       into.map(({ tag }) => {

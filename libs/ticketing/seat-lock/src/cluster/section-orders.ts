@@ -11,12 +11,13 @@
  * Compared with a single server, other buyers can find a seat taken by an order that a later section then refuses, and
  * a refusal lists only the taken seats of the first section that refuses.
  */
+import { randomUUID } from 'node:crypto';
 import { eventIdOf, requestFingerprint, sectionOf } from '@seatlog/booking';
 import { bindingKey } from '../keys.ts';
 import type { RedisClient } from '../redis-connection.ts';
 import { runScript } from '../redis-scripts.ts';
 import { rethrow } from '../seat-lock-error.ts';
-import { type LockSettings, SlotLocks } from '../slot-locks.ts';
+import { type LockSettings, REQUEST_TTL_MS, SlotLocks } from '../slot-locks.ts';
 import type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit } from '../types.ts';
 import { findOverLimit } from './section-limits.ts';
 
@@ -25,12 +26,10 @@ type Refusal = Exclude<AcquireResult, Granted>;
 
 export class SectionOrders {
   readonly #redis: RedisClient;
-  readonly #settings: LockSettings;
   readonly #slots: SlotLocks;
 
   constructor(redis: RedisClient, settings: LockSettings) {
     this.#redis = redis;
-    this.#settings = settings;
     this.#slots = new SlotLocks(redis, settings);
   }
 
@@ -83,11 +82,11 @@ export class SectionOrders {
     const sections = Map.groupBy(request.seatIds.toSorted(), sectionOf);
     const [, ...later] = sections.keys();
     const firstRole = (await this.#hasBasketSeats(request, later)) ? 'first-without-basket' : 'first';
-    const claim = this.#settings.randomId();
+    const claim = randomUUID();
     const seatSet = requestFingerprint(request.seatIds);
     for (const [tag, seatIds] of sections) {
       const previous = parts.at(-1)?.attempt;
-      const { orderId = request.orderId, token = request.token ?? this.#settings.randomId() } = previous ?? {};
+      const { orderId = request.orderId, token = request.token ?? randomUUID() } = previous ?? {};
       const role = previous === undefined ? firstRole : 'later';
       const part = await this.#slots.acquire({ ...request, orderId, seatIds }, { tag, token, claim, seatSet, role });
       if (!('attempt' in part)) return part;
@@ -111,7 +110,7 @@ export class SectionOrders {
       if (overLimit !== null) return overLimit;
     }
     const requestKey = bindingKey(request.eventId, request.sessionId, request.idempotencyKey);
-    const values = [last.token, request.fingerprint, this.#settings.requestTtlMs];
+    const values = [last.token, request.fingerprint, REQUEST_TTL_MS];
     if ((await runScript(this.#redis, 'bind-request', [requestKey], values)) === 0) return { type: 'mismatch' };
     const lockedUntil = Math.min(...parts.map((part) => part.lockedUntil));
     const seats = parts.flatMap((part) => part.seats);
