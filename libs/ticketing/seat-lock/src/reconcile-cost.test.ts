@@ -1,14 +1,13 @@
-import { reservationIdOf } from '@seatlog/booking';
+import { reservationIdOf, type ReservedSeat } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { reconcile, SEATS_PER_BATCH } from './reconcile.ts';
 import { acquired, EVENT, requestOf, SEAT, seatIds, seatLockFixture } from './testing/seat-lock-fixture.ts';
-import type { SoldSeat } from './types.ts';
 import { salesOf } from './testing.ts';
 
 describe('reconciling an event on sale', () => {
   const fixture = fixtureOfSuite(seatLockFixture);
-  let sold: SoldSeat;
+  let sold: ReservedSeat;
   beforeEach(async () => {
     await fixture.reset();
     const { orderId, seats } = await acquired(fixture.lock, requestOf('ann', [SEAT]));

@@ -1,4 +1,4 @@
-import { reservationIdOf, type ReservationStatus } from '@seatlog/booking';
+import { reservationIdOf, type ReservationStatus, type ReservedSeat } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { epochsKey, LOADED_FIELD, seatKey, tagOf } from './keys.ts';
@@ -12,10 +12,10 @@ import {
   seatLockFixture,
   topologies,
 } from './testing/seat-lock-fixture.ts';
-import type { Attempt, SoldSeat } from './types.ts';
+import type { Attempt } from './types.ts';
 import { salesOf } from './testing.ts';
 
-const soldTo = (attempt: Attempt): SoldSeat[] =>
+const soldTo = (attempt: Attempt): ReservedSeat[] =>
   attempt.seats.map(({ seatId, epoch }) => ({
     seatId,
     orderId: attempt.orderId,
@@ -27,7 +27,7 @@ describe.each(topologies)('reconciling with the database (%s)', (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 
-  const reconcile = (sold: readonly SoldSeat[], others: ReservationStatus = 'CANCELLED') =>
+  const reconcile = (sold: readonly ReservedSeat[], others: ReservationStatus = 'CANCELLED') =>
     fixture.lock.reconcile(EVENT, seatIds, salesOf(sold, others));
   const states = async () => (await fixture.lock.readSeats([SEAT, OTHER_SEAT])).map((seat) => seat.state);
 

@@ -17,13 +17,13 @@
  * An event on sale has many seats but few differences, so only the differences are repaired. If Redis loses its data
  * during a run, the seats are no longer loaded. This run does not change that, and the next one restores all seats.
  */
-import { eventIdOf, type ReservationStatus, seatLabelOf } from '@seatlog/booking';
+import { eventIdOf, type ReservationStatus, type ReservedSeat, seatLabelOf } from '@seatlog/booking';
 import { changesKey, endedKey, epochsKey, LOADED_FIELD, seatKey, tagOf, tagsOf } from './keys.ts';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
 import { rethrow, versionError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues } from './seat-value.ts';
-import type { ReconcileReport, SoldSeat } from './types.ts';
+import type { ReconcileReport } from './types.ts';
 
 /** Requests wait while a batch is compared, which would take a few hundred milliseconds for a whole stadium. */
 export const SEATS_PER_BATCH = 500;
@@ -34,7 +34,7 @@ type Statuses = ReadonlyMap<string, ReservationStatus>;
 /** What the database knows about sales. `CatalogueRepository` implements it. */
 export interface StoredSales {
   /** Returns those of the seats whose sale is committed at the time of the call. */
-  readLiveReservations(seatIds: readonly string[]): Promise<readonly SoldSeat[]>;
+  readLiveReservations(seatIds: readonly string[]): Promise<readonly ReservedSeat[]>;
   /** Omits the reservations that the database does not have. */
   readReservationStatuses(reservationIds: readonly string[]): Promise<Statuses>;
 }
@@ -135,10 +135,10 @@ async function shortenHolds(
 /** Returns whether Redis remembered the end of one of these sales, and the database does not have that end. */
 async function forgetLostEndings(
   redis: RedisClient,
-  sales: readonly SoldSeat[],
+  sales: readonly ReservedSeat[],
   database: StoredSales,
 ): Promise<boolean> {
-  const keyOf = ({ seatId, orderId }: SoldSeat): string => endedKey(tagOf(redis, seatId), seatId, orderId);
+  const keyOf = ({ seatId, orderId }: ReservedSeat): string => endedKey(tagOf(redis, seatId), seatId, orderId);
   const exists = await Promise.all(sales.map((sale) => redis.exists(keyOf(sale)))).catch(rethrow);
   const ended = sales.filter((_, index) => exists[index] === 1);
   if (ended.length === 0) return false;
@@ -153,8 +153,8 @@ export async function findUnknownSales(
   redis: RedisClient,
   seatIds: readonly string[],
   database: StoredSales,
-): Promise<SoldSeat[]> {
-  const unknown: SoldSeat[] = [];
+): Promise<ReservedSeat[]> {
+  const unknown: ReservedSeat[] = [];
   for (const ofEvent of Map.groupBy(seatIds, eventIdOf).values()) {
     for (let from = 0; from < ofEvent.length; from += SEATS_PER_BATCH) {
       const batch = ofEvent.slice(from, from + SEATS_PER_BATCH);
@@ -166,7 +166,7 @@ export async function findUnknownSales(
   return unknown;
 }
 
-function salesIn(seatIds: readonly string[], values: readonly (string | null)[]): (SoldSeat & { value: string })[] {
+function salesIn(seatIds: readonly string[], values: readonly (string | null)[]): (ReservedSeat & { value: string })[] {
   return seatIds.flatMap((seatId, index) => {
     const value = values[index] ?? null;
     const state = parseSeatValue(value);
@@ -175,7 +175,7 @@ function salesIn(seatIds: readonly string[], values: readonly (string | null)[])
   });
 }
 
-async function statusesOf(seats: readonly SoldSeat[], database: StoredSales): Promise<Statuses> {
+async function statusesOf(seats: readonly ReservedSeat[], database: StoredSales): Promise<Statuses> {
   return seats.length === 0 ? new Map() : database.readReservationStatuses(seats.map((seat) => seat.reservationId));
 }
 

@@ -29,7 +29,7 @@
  * If Redis is unavailable, every call rejects with a `SeatLockError` within the command timeout.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SeatUpdate } from '@seatlog/booking';
+import type { ReservedSeat, SeatUpdate } from '@seatlog/booking';
 import { type AcceptedOrder, responseOf, scanAcceptedOrders } from './accepted-orders.ts';
 import { CheckoutStore } from './checkout-store.ts';
 import { SectionBaskets } from './cluster/section-baskets.ts';
@@ -58,7 +58,6 @@ import type {
   LimitedHolder,
   OverLimit,
   ReconcileReport,
-  SoldSeat,
   SeatUpdateResult,
 } from './types.ts';
 import { updateSeats } from './update-seats.ts';
@@ -242,7 +241,7 @@ export class SeatLock {
     return reconcile(this.#redis, eventId, seatIds, database, this.#maxHolds);
   }
 
-  findUnknownSales(seatIds: readonly string[], database: StoredSales): Promise<SoldSeat[]> {
+  findUnknownSales(seatIds: readonly string[], database: StoredSales): Promise<ReservedSeat[]> {
     return findUnknownSales(this.#redis, seatIds, database);
   }
 

@@ -1,10 +1,9 @@
-import type { ReservationStatus } from '@seatlog/booking';
+import type { ReservationStatus, ReservedSeat } from '@seatlog/booking';
 import type { StoredSales } from './reconcile.ts';
-import type { SoldSeat } from './types.ts';
 
 /** A database that has sold these seats. All other reservations have the status `others`, or are unknown without one. */
 export function salesOf(
-  sold: readonly SoldSeat[] | StoredSales['readLiveReservations'],
+  sold: readonly ReservedSeat[] | StoredSales['readLiveReservations'],
   others?: ReservationStatus,
 ): StoredSales {
   return {

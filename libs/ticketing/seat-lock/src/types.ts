@@ -1,5 +1,3 @@
-import type { ReservedSeat } from '@seatlog/booking';
-
 /** A session, a card or an address. Each can have only a limited number of seats of an event. */
 export interface LimitedHolder {
   readonly type: 'session' | 'card' | 'address';
@@ -145,9 +143,6 @@ export type ExtensionResult =
   | { readonly type: 'extended'; readonly hold: Hold }
   | { readonly type: 'none-left' }
   | { readonly type: 'gone' };
-
-/** A seat that is sold according to the database. */
-export type SoldSeat = ReservedSeat;
 
 export interface ReconcileReport {
   /** Number of seats that were marked as sold. */
