@@ -1,12 +1,11 @@
 /** The settings of an event file. All values arrive as text, so that YAML changes neither `007` nor `22.10`. */
 import { DEFAULT_SEATS_PER_ORDER, eventIdSchema, MAX_SEATS_PER_ORDER } from '@seatlog/booking';
-import { InputError, parseBoolean, parseInteger } from '@seatlog/runtime';
+import { InputError, invalidValue, parseBoolean, parseInteger } from '@seatlog/runtime';
 import { z } from 'zod';
 import { parseLabel } from './labels.ts';
 import { MAX_LABEL_LENGTH, MAX_PARTS, MAX_SEATS_PER_EVENT, MAX_TEXT_LENGTH } from './limits.ts';
 import { parseCoordinate, parseCurrency } from './numbers.ts';
 import { parseDescription, parseEmail, parseLink } from './organiser-texts.ts';
-import { invalid } from './problems.ts';
 import { columnNames } from './seat-list.ts';
 import { parseTimeZone } from './times.ts';
 
@@ -31,7 +30,7 @@ function value<Value>(type: string | readonly string[], parse: (text: string) =>
 function words(maxLength: number) {
   return value(['string', 'number'], (text) => {
     const parsed = parseLabel(text, maxLength);
-    if (parsed === '') throw invalid(text, 'is empty', 'write a text');
+    if (parsed === '') throw invalidValue(text, 'is empty', 'write a text');
     return parsed;
   });
 }

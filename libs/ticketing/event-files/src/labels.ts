@@ -1,7 +1,6 @@
-import { quoted, trimSpaces } from '@seatlog/runtime';
+import { invalidValue, quoted, trimSpaces } from '@seatlog/runtime';
 import type { SeatFlag } from '@seatlog/seating-plans';
 import { MAX_LABEL_LENGTH, MAX_SEATS_PER_EVENT } from './limits.ts';
-import { invalid } from './problems.ts';
 
 const RANGE = /^(\d{1,6}|[A-Z]{1,3}) ?(?:-|–|\.\.) ?(\d{1,6}|[A-Z]{1,3})$/;
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
@@ -19,12 +18,12 @@ export function parseLabel(text: string, maxLength = MAX_LABEL_LENGTH): string {
   const label = trimSpaces(text.replaceAll(/[\u200b\u2060\ufeff\u00ad]/g, ''))
     .replaceAll(/\s+/g, ' ')
     .normalize('NFC');
-  if (label.length > maxLength) throw invalid(label, 'is too long', `use at most ${maxLength} characters`);
+  if (label.length > maxLength) throw invalidValue(label, 'is too long', `use at most ${maxLength} characters`);
   if (/[\p{Cc}\p{Cs}\ufffd]/u.test(label)) {
-    throw invalid(label, 'has a control character or a damaged one', 'type it again, and save the file as UTF-8');
+    throw invalidValue(label, 'has a control character or a damaged one', 'type it again, and save the file as UTF-8');
   }
   if (/[ÂÃ][\u00a0-\u00bfŸœ–„‰]|â€/.test(label)) {
-    throw invalid(label, 'looks like UTF-8 that was opened in another encoding', 'type its accents again');
+    throw invalidValue(label, 'looks like UTF-8 that was opened in another encoding', 'type its accents again');
   }
   return label;
 }
@@ -41,10 +40,10 @@ export function foldName(name: string): string {
 export function expandLabels(list: string): string[] {
   const labels: string[] = [];
   for (const item of list.split(/[,;]/).map((part) => parseLabel(part))) {
-    if (item === '') throw invalid(list, 'has an empty entry', 'write it like 1-4, 12a');
+    if (item === '') throw invalidValue(list, 'has an empty entry', 'write it like 1-4, 12a');
     for (const label of expandRange(item)) labels.push(label);
     if (labels.length > MAX_SEATS_PER_EVENT) {
-      throw invalid(list, 'is too long', `an event has at most ${MAX_SEATS_PER_EVENT} seats`);
+      throw invalidValue(list, 'is too long', `an event has at most ${MAX_SEATS_PER_EVENT} seats`);
     }
   }
   return labels;
@@ -91,7 +90,7 @@ export function parseFlags(text: string): (SeatFlag | 'blocked')[] {
     .map((word) => {
       const flag = flagOf(word);
       if (flag !== undefined) return flag;
-      throw invalid(
+      throw invalidValue(
         text,
         `has the unknown flag ${quoted(word)}`,
         'use wheelchair, companion, restricted view or blocked',

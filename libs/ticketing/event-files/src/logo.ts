@@ -1,10 +1,9 @@
 /** Checks an organiser's logo by its content. Only PNG and JPEG pass: mail programs show them, and they run no scripts. */
 import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { formatSize } from '@seatlog/runtime';
+import { formatSize, invalidValue } from '@seatlog/runtime';
 import type { Logo } from '@seatlog/seating-plans';
 import { MAX_LOGO_BYTES, MAX_LOGO_PIXELS } from './limits.ts';
-import { invalid } from './problems.ts';
 
 type Size = Pick<Logo, 'width' | 'height'>;
 
@@ -19,15 +18,15 @@ const HINT = `save it as a still PNG or JPEG of at most ${MAX_LOGO_PIXELS} × ${
 /** Throws an `InputError` unless the file is a whole image within the limits, and nothing else. */
 export function describeLogo(name: string, content: Uint8Array): Logo {
   const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
-  if (bytes.length > MAX_LOGO_BYTES) throw invalid(name, 'is too large', HINT);
+  if (bytes.length > MAX_LOGO_BYTES) throw invalidValue(name, 'is too large', HINT);
   const startsWith = (signature: Buffer): boolean => bytes.subarray(0, signature.length).equals(signature);
   const format = startsWith(PNG_SIGNATURE) ? 'png' : startsWith(JPEG_SIGNATURE) ? 'jpeg' : null;
-  if (format === null) throw invalid(name, 'is not a PNG or JPEG image', HINT);
+  if (format === null) throw invalidValue(name, 'is not a PNG or JPEG image', HINT);
   const size = format === 'png' ? sizeOfPng(bytes) : sizeOfJpeg(bytes);
-  if (size === null) throw invalid(name, 'is damaged or animated, or has other data after the image', HINT);
+  if (size === null) throw invalidValue(name, 'is damaged or animated, or has other data after the image', HINT);
   const { width, height } = size;
   if (Math.min(width, height) === 0 || Math.max(width, height) > MAX_LOGO_PIXELS)
-    throw invalid(name, `has ${width} × ${height} pixels`, HINT);
+    throw invalidValue(name, `has ${width} × ${height} pixels`, HINT);
   return { format, width, height, digest: hash('sha256', bytes).slice(0, 16) };
 }
 

@@ -1,8 +1,7 @@
 /** Prices and coordinates, with a decimal point or a decimal comma. */
 import { decimalsOf, formatPrice, MAX_AMOUNT } from '@seatlog/booking';
-import { bareValue, InputError, quoted } from '@seatlog/runtime';
+import { bareValue, InputError, invalidValue, quoted } from '@seatlog/runtime';
 import { MAX_COORDINATE } from './limits.ts';
-import { invalid } from './problems.ts';
 
 export type DecimalMark = '.' | ',';
 
@@ -13,14 +12,14 @@ const MAX_LENGTH = 40;
 export function parseCurrency(text: string): string {
   const currency = bareValue(text).toUpperCase();
   if (Intl.supportedValuesOf('currency').includes(currency)) return currency;
-  throw invalid(text, 'is not a currency', 'use its code of ISO 4217, such as EUR or USD');
+  throw invalidValue(text, 'is not a currency', 'use its code of ISO 4217, such as EUR or USD');
 }
 
 /** Returns the minor units of a price such as `22.50`, `22,50 €` or `$1,200.00`. */
 export function parsePrice(text: string, currency: string): number {
   const value = bareValue(text).replace(/([.,])[-–]+(?=\D*$)/, '$100');
   if (/^free$/i.test(value)) return 0;
-  if (/^\D*[-−–(]/.test(value)) throw invalid(text, 'is negative or empty', 'write 0 for a free seat');
+  if (/^\D*[-−–(]/.test(value)) throw invalidValue(text, 'is negative or empty', 'write 0 for a free seat');
   const [, before = '', digits, after = ''] =
     (value.length <= MAX_LENGTH &&
       /^([^\d.,]*|\p{L}+\.\s?)([.,]?\d(?:[\d.,\s'’_]*\d)?(?:[eE][+-]?\d+)?)(\D*)$/u.exec(value)) ||
@@ -30,17 +29,17 @@ export function parsePrice(text: string, currency: string): number {
     digits === undefined
       ? null
       : toNumber(digits, decimals === 0 ? 'none' : decimals === 3 && !digits.includes(',') ? '.' : null);
-  if (number === null) throw invalid(text, 'is not a price', 'write it like 22.50');
+  if (number === null) throw invalidValue(text, 'is not a price', 'write it like 22.50');
   const unit = `${before}${after}`.replaceAll(/[\s.+]/g, '');
   if (unit !== '' && !symbolsOf(currency).has(unit.toUpperCase())) {
-    throw invalid(text, `is not a price in ${currency}`, 'write only the number');
+    throw invalidValue(text, `is not a price in ${currency}`, 'write only the number');
   }
   const exact = number * 10 ** decimals;
   const amount = Math.round(exact);
   // Spreadsheets save results of formulas such as 22.499999999999996.
   if (Math.abs(exact - amount) > 1e-4)
-    throw invalid(text, `has more decimals than ${currency}`, `round it to ${decimals}`);
-  if (amount > MAX_AMOUNT) throw invalid(text, 'is too large', `use at most ${formatPrice(MAX_AMOUNT, currency)}`);
+    throw invalidValue(text, `has more decimals than ${currency}`, `round it to ${decimals}`);
+  if (amount > MAX_AMOUNT) throw invalidValue(text, 'is too large', `use at most ${formatPrice(MAX_AMOUNT, currency)}`);
   return amount;
 }
 
@@ -48,8 +47,9 @@ export function parsePrice(text: string, currency: string): number {
 export function parseCoordinate(text: string, mark: DecimalMark | null): number {
   const value = bareValue(text).replace(/^[−–]/, '-');
   const number = value.length <= MAX_LENGTH ? toNumber(value, mark) : null;
-  if (number === null) throw invalid(text, 'is not a number', 'write it like 12.5');
-  if (Math.abs(number) > MAX_COORDINATE) throw invalid(text, 'is too far away', `stay within ${MAX_COORDINATE} of 0`);
+  if (number === null) throw invalidValue(text, 'is not a number', 'write it like 12.5');
+  if (Math.abs(number) > MAX_COORDINATE)
+    throw invalidValue(text, 'is too far away', `stay within ${MAX_COORDINATE} of 0`);
   return number;
 }
 

@@ -97,7 +97,3 @@ export function formatPath(path: Path): string {
     .map((key, index) => (typeof key === 'number' ? `[${key}]` : `${index > 0 ? '.' : ''}${String(key)}`))
     .join('');
 }
-
-export function invalid(text: string, problem: string, hint: string): InputError {
-  return new InputError('INVALID_VALUE', `${quoted(text)} ${problem}`, hint);
-}

@@ -1,9 +1,9 @@
-import { quoted } from '@seatlog/runtime';
+import { invalidValue, quoted } from '@seatlog/runtime';
 import { describeSeat } from '@seatlog/seating-plans';
 import type { DraftSeat } from './draft.ts';
 import { expandLabels } from './labels.ts';
 import { MAX_SEATS_PER_ROW } from './limits.ts';
-import { invalid, lineOf, listNames, type Problems } from './problems.ts';
+import { lineOf, listNames, type Problems } from './problems.ts';
 
 type Row = Map<string, DraftSeat>;
 type Section = Map<string, Row>;
@@ -53,7 +53,7 @@ export class SeatIndex {
     const section = this.sections.get(name);
     if (section === undefined) {
       const known = listNames(new Set([...this.categories.keys(), ...this.sections.keys()]));
-      throw invalid(name, 'is neither a category nor a section', `the plan has ${known}`);
+      throw invalidValue(name, 'is neither a category nor a section', `the plan has ${known}`);
     }
     if (rest === null) return seatsOf(section);
     const [rowList, seatList] = section.size === 1 && section.has('') ? ['', rest] : splitAfter(rest, section);
@@ -79,7 +79,7 @@ function pick<Item>(list: string, items: ReadonlyMap<string, Item>, kind: string
   return (items.has(list) ? [list] : list.split(/[,;]/)).flatMap((part) => {
     const labels = items.has(part.trim()) ? [part.trim()] : expandLabels(part);
     const missing = [labels[0] ?? '', labels.at(-1) ?? ''].find((label) => !items.has(label));
-    if (missing !== undefined) throw invalid(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);
+    if (missing !== undefined) throw invalidValue(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);
     return labels.flatMap((label) => items.get(label) ?? []);
   });
 }

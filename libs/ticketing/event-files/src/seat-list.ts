@@ -1,6 +1,6 @@
 /** Seat lists: CSV with one line per seat. */
 import { formatPrice } from '@seatlog/booking';
-import { parseBoolean, quoted } from '@seatlog/runtime';
+import { invalidValue, parseBoolean, quoted } from '@seatlog/runtime';
 import { type HallSeat, seatFlags } from '@seatlog/seating-plans';
 import { stringify } from 'csv-stringify/sync';
 import { readCsvTable } from './csv-table.ts';
@@ -9,7 +9,7 @@ import type { DraftSeat } from './draft.ts';
 import { foldName, parseFlags, parseLabel } from './labels.ts';
 import { MAX_SEATS_PER_EVENT } from './limits.ts';
 import { type DecimalMark, decimalMarkOf, parseCoordinate, parsePrice } from './numbers.ts';
-import { invalid, listNames, Problems, type Source } from './problems.ts';
+import { listNames, Problems, type Source } from './problems.ts';
 import { flattenLevels, type ListedSeat } from './seat-levels.ts';
 import { orderSeats } from './seat-order.ts';
 import { findPositions } from './position-columns.ts';
@@ -198,7 +198,7 @@ function parseCell(cell: string): string {
       cell,
     )
   ) {
-    throw invalid(cell, 'was changed by a spreadsheet', 'format the column as text, and enter the value again');
+    throw invalidValue(cell, 'was changed by a spreadsheet', 'format the column as text, and enter the value again');
   }
   return parseLabel(cell.replace(/^(\d+)[.,]00?$/, '$1'));
 }

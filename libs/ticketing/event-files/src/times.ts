@@ -1,6 +1,5 @@
-import { bareValue, InputError, parseDate, quoted } from '@seatlog/runtime';
+import { bareValue, InputError, invalidValue, parseDate, quoted } from '@seatlog/runtime';
 import { Temporal } from 'temporal-polyfill';
-import { invalid } from './problems.ts';
 
 const FORMAT = "write it like 2027-03-01 20:00, by the venue's clock";
 
@@ -15,7 +14,7 @@ export function parseTimeZone(text: string): string {
   const similar = Intl.supportedValuesOf('timeZone').find((zone) =>
     zone.toLowerCase().endsWith(`/${name.toLowerCase()}`),
   );
-  throw invalid(text, 'is not the name of a time zone', `use a name such as ${similar ?? 'Europe/Berlin'}`);
+  throw invalidValue(text, 'is not the name of a time zone', `use a name such as ${similar ?? 'Europe/Berlin'}`);
 }
 
 /** Reads a time of the venue's clock, or one with an offset. Refuses one that the clock skips or shows twice. */
@@ -23,16 +22,16 @@ export function parseVenueTime(text: string, timeZone: string): Date {
   const value = bareValue(text).replaceAll(/\s+/g, ' ');
   const [, offset] = /^\d{4}-\d\d-\d\d[T ]\d\d?:\d\d[\d:.,]* ?(Z|UTC|[+-][\d:]+|)$/i.exec(value) ?? [];
   if (offset === undefined)
-    throw invalid(text, /^[\d-]{10}$/.test(value) ? 'has no time of day' : 'is not a date and time', FORMAT);
+    throw invalidValue(text, /^[\d-]{10}$/.test(value) ? 'has no time of day' : 'is not a date and time', FORMAT);
   const time = parseDate(value);
-  if (time < 0) throw invalid(text, 'is before 1970', FORMAT);
+  if (time < 0) throw invalidValue(text, 'is before 1970', FORMAT);
   if (offset !== '') return new Date(time);
   const clock = Temporal.Instant.fromEpochMilliseconds(time).toZonedDateTimeISO('UTC').toPlainDateTime();
   const earlier = clock.toZonedDateTime(timeZone, { disambiguation: 'earlier' });
   const later = clock.toZonedDateTime(timeZone, { disambiguation: 'later' });
   if (earlier.equals(later)) return new Date(earlier.epochMilliseconds);
   if (!earlier.toPlainDateTime().equals(clock)) {
-    throw invalid(text, `does not exist in ${timeZone}, because the clocks go forward`, 'choose another time');
+    throw invalidValue(text, `does not exist in ${timeZone}, because the clocks go forward`, 'choose another time');
   }
   const problem = `${quoted(text)} exists twice in ${timeZone}, because the clocks go back`;
   throw new InputError(
