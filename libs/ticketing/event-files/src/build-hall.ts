@@ -173,17 +173,8 @@ function listSections(
   return listed.map(({ id: _id, ...section }, position) => ({ name: sectionIds[position] ?? '', ...section }));
 }
 
-function toLabelledSeat({
-  sectionLabel,
-  rowLabel,
-  seatLabel,
-  category,
-  price,
-  position,
-  flags,
-  blocked,
-}: DraftSeat): LabelledSeat {
-  return { sectionLabel, rowLabel, seatLabel, category, price: price ?? 0, position, flags, blocked, standing: false };
+function toLabelledSeat({ source: _source, at: _at, price, ...seat }: DraftSeat): LabelledSeat {
+  return { ...seat, price: price ?? 0, standing: false };
 }
 
 function standingSeats({ settings, source, problems }: Context): LabelledSeat[] {
