@@ -1,5 +1,6 @@
 /** Writes a hall in the compact form that pages and programs load. `HallLayout` reads it. */
 import type { SeatingPlan } from '@seatlog/contracts';
+import { cornersOf } from './geometry.ts';
 import {
   type Hall,
   type HallArea,
@@ -175,12 +176,7 @@ function toArea(area: HallArea, scale: number, background: string): Area {
 function outlineOf(area: HallArea): readonly Position[] {
   switch (area.shape) {
     case 'rectangle':
-      return [
-        { x: 0, y: 0 },
-        { x: area.width, y: 0 },
-        { x: area.width, y: area.height },
-        { x: 0, y: area.height },
-      ];
+      return cornersOf({ left: 0, top: 0, right: area.width, bottom: area.height });
     case 'ellipse':
       return Array.from({ length: ELLIPSE_STEPS }, (_, step) => {
         const angle = (2 * Math.PI * step) / ELLIPSE_STEPS;
