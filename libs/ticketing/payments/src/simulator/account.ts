@@ -170,16 +170,23 @@ export class Account {
     return this.#store.all(sql, attemptId, indexedUntil);
   }
 
-  payments(page: Page): readonly Payment[] {
-    return this.#page('payments', page, null);
-  }
-
-  refunds(page: Page, paymentId: string | null): readonly Refund[] {
-    return this.#page('refunds', page, paymentId);
-  }
-
-  disputes(page: Page, paymentId: string | null): readonly Dispute[] {
-    return this.#page('disputes', page, paymentId);
+  /** Newest first. Rows are stored in the order of their creation, so the scan ends at the first one that is too old. */
+  page<Table extends keyof Rows>(table: Table, page: Page, paymentId: string | null): readonly Rows[Table][] {
+    const after = page.afterId === null ? [] : [page.afterId];
+    const conditions = [
+      'createdAt <= ?',
+      ...after.map(() => `rowid < (SELECT rowid FROM ${table} WHERE id = ?)`),
+      ...(paymentId === null ? [] : ['paymentId = ?']),
+    ];
+    const sql = `SELECT * FROM ${table} WHERE ${conditions.join(' AND ')} ORDER BY rowid DESC LIMIT ?`;
+    const rows = this.#store.all<Rows[Table]>(
+      sql,
+      page.toMs,
+      ...after,
+      ...(paymentId === null ? [] : [paymentId]),
+      page.limit,
+    );
+    return rows.filter(({ createdAt }) => createdAt >= page.fromMs);
   }
 
   /** Expires authorizations and settles pending refunds. */
@@ -245,25 +252,6 @@ export class Account {
 
   #notify(payment: Payment): void {
     this.#context.notify(PAYMENT_EVENTS[payment.status], toIntentObject(payment, ''));
-  }
-
-  /** Newest first. Rows are stored in the order of their creation, so the scan ends at the first one that is too old. */
-  #page<Table extends keyof Rows>(table: Table, page: Page, paymentId: string | null): readonly Rows[Table][] {
-    const after = page.afterId === null ? [] : [page.afterId];
-    const conditions = [
-      'createdAt <= ?',
-      ...after.map(() => `rowid < (SELECT rowid FROM ${table} WHERE id = ?)`),
-      ...(paymentId === null ? [] : ['paymentId = ?']),
-    ];
-    const sql = `SELECT * FROM ${table} WHERE ${conditions.join(' AND ')} ORDER BY rowid DESC LIMIT ?`;
-    const rows = this.#store.all<Rows[Table]>(
-      sql,
-      page.toMs,
-      ...after,
-      ...(paymentId === null ? [] : [paymentId]),
-      page.limit,
-    );
-    return rows.filter(({ createdAt }) => createdAt >= page.fromMs);
   }
 }
 

@@ -46,11 +46,13 @@ export const endpoints: Readonly<Record<`${'GET' | 'POST'} /v1/${string}`, Endpo
     return { object: 'search_result', data, has_more: false };
   },
   'GET /v1/payment_intents': (account, { parameters, publicUrl }) =>
-    list(parameters, (page) => account.payments(page).map((payment) => toIntentObject(payment, publicUrl))),
+    list(parameters, (page) =>
+      account.page('payments', page, null).map((payment) => toIntentObject(payment, publicUrl)),
+    ),
   'GET /v1/refunds': (account, { parameters }) =>
-    list(parameters, (page) => account.refunds(page, parameters.get('payment_intent')).map(toRefundObject)),
+    list(parameters, (page) => account.page('refunds', page, parameters.get('payment_intent')).map(toRefundObject)),
   'GET /v1/disputes': (account, { parameters }) =>
-    list(parameters, (page) => account.disputes(page, parameters.get('payment_intent')).map(toDisputeObject)),
+    list(parameters, (page) => account.page('disputes', page, parameters.get('payment_intent')).map(toDisputeObject)),
 };
 
 /**
