@@ -33,39 +33,29 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
       const earlier = old.get(seat.seatId);
       return earlier !== undefined && differs(earlier, seat);
     });
+  const added = after.hall.seats.filter(({ seatId }) => !old.has(seatId));
   const removed = before.hall.seats.filter(({ seatId }) => !kept.has(seatId));
   const blocked = changed((a, b) => !a.blocked && b.blocked);
+  const unblocked = changed((a, b) => a.blocked && !b.blocked);
+  const withNewCategory = changed((a, b) => a.category !== b.category);
+  const withNewFlags = changed((a, b) => a.flags.join() !== b.flags.join());
+  const moved = changed((a, b) => a.position?.x !== b.position?.x || a.position?.y !== b.position?.y);
   const repriced = Map.groupBy(
     changed((a, b) => a.price !== b.price),
     ({ seatId, price }) =>
       `change the price from ${formatPrice(old.get(seatId)?.price ?? 0, from.currency)} to ${formatPrice(price, to.currency)} for`,
   );
   const seatChanges = [
-    ...listSeats(
-      'add',
-      after.hall.seats.filter(({ seatId }) => !old.has(seatId)),
-    ),
+    ...listSeats('add', added),
     ...listSeats('remove', removed),
     ...listSeats('block', blocked),
-    ...listSeats(
-      'unblock',
-      changed((a, b) => a.blocked && !b.blocked),
-    ),
+    ...listSeats('unblock', unblocked),
     ...(repriced.size > MAX_PRICE_CHANGES
       ? listSeats('change the price of', [...repriced.values()].flat())
       : [...repriced].flatMap(([action, seats]) => listSeats(action, seats))),
-    ...listSeats(
-      'change the category of',
-      changed((a, b) => a.category !== b.category),
-    ),
-    ...listSeats(
-      'change the flags of',
-      changed((a, b) => a.flags.join() !== b.flags.join()),
-    ),
-    ...listSeats(
-      'move',
-      changed((a, b) => a.position?.x !== b.position?.x || a.position?.y !== b.position?.y),
-    ),
+    ...listSeats('change the category of', withNewCategory),
+    ...listSeats('change the flags of', withNewFlags),
+    ...listSeats('move', moved),
     ...compareSections(before.hall, after.hall),
   ];
   const isSold = ({ seatId }: HallSeat): boolean => sales.sold.has(seatId);
