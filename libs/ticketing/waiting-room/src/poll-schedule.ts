@@ -1,3 +1,4 @@
+import type { QueueStatus } from '@seatlog/contracts';
 import { CHECK_IN_MS, maxPollMs } from './queue/presence.ts';
 import type { Queue } from './queue/queue.ts';
 import type { PaceDefaults, ShopCapacity } from './admission/shop-capacity.ts';
@@ -12,12 +13,7 @@ const POSSIBLE_RISE = 1.25;
 /** Queues that have no seats left move at most this fast when some return, if the APIs have a fast core. */
 const PACE_OF_LAST_SEATS = 90;
 
-export interface PollSchedule {
-  readonly minMs: number;
-  readonly maxMs: number;
-  readonly msPerPlace: number;
-  readonly checkInMs: number;
-}
+type PollSchedule = QueueStatus['poll'];
 
 /**
  * How often buyers ask about the queue: after `msPerPlace` for each buyer ahead, within the limits. A buyer thus sleeps
