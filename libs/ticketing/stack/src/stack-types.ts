@@ -60,10 +60,7 @@ export interface StackProgress {
 }
 
 export interface StackOptions {
-  /**
-   * Name of the default data directory, `.data/<layout>`. Default `one-node` or `<n>-nodes`, depending on `brokers`.
-   */
-  readonly layout?: string;
+  /** Default: `.data/one-node` or `.data/<n>-nodes`, depending on `brokers`. */
   readonly dataDirectory?: string;
   /** Deletes existing data first. */
   readonly fresh?: boolean;

@@ -47,7 +47,7 @@ export async function startStack(options: StackOptions): Promise<Stack> {
   const { brokers = 1, fresh = false, signal } = options;
   checkApiCount(options.apis ?? 1);
   // Each layout has its own directory, so that changing the number of brokers never affects existing data.
-  const layout = options.layout ?? (brokers === 1 ? 'one-node' : `${brokers}-nodes`);
+  const layout = brokers === 1 ? 'one-node' : `${brokers}-nodes`;
   const dataDirectory = resolve(options.dataDirectory ?? layoutDirectory(layout));
   const folder = StackFolder.claim(dataDirectory);
   const parts = new StackProcesses();
