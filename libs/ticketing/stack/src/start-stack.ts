@@ -161,17 +161,17 @@ class StackStarter {
     const app = 'reservation-worker';
     const name = `${app}-${++this.#workers}`;
     const environment = { ...this.#appEnvironment, CLIENT_ID: name };
-    const server = await startApp({ ...this.#child({}), app, name, environment });
+    const server = await startApp({ ...this.#child(), app, name, environment });
     this.#parts.add(server.process, STOP_RANK.app);
     return server.process;
   }
 
   async #migratedDatabase(): Promise<string> {
-    const { external, ports, durable, temporary = false, steps } = this.#options;
+    const { external, ports, durable = true, temporary = false, steps } = this.#options;
     let databaseUrl = external?.databaseUrl;
     if (databaseUrl === undefined) {
       const server = await this.#step('PostgreSQL', () =>
-        startPostgres({ ...this.#child({ port: ports?.postgres, durable }), temporary }),
+        startPostgres({ ...this.#child(ports?.postgres), durable, temporary }),
       );
       this.#parts.add(server.process, STOP_RANK.store);
       databaseUrl = server.url;
@@ -182,10 +182,10 @@ class StackStarter {
   }
 
   async #redis(): Promise<string> {
-    const { external, ports, durable } = this.#options;
+    const { external, ports, durable = true } = this.#options;
     if (external?.redisUrl !== undefined) return external.redisUrl;
     const onProgress = (detail: string): void => this.#report({ step: 'Redis', state: 'started', detail });
-    const options = { ...this.#child({ port: ports?.redis, durable }), onProgress };
+    const options = { ...this.#child(ports?.redis), durable, onProgress };
     const server = await this.#step('Redis', () => startRedis(options));
     this.#parts.add(server.process, STOP_RANK.store);
     return server.url;
@@ -201,7 +201,7 @@ class StackStarter {
     }
     const { brokers: count = 1, ports, proxied = false, brokerProperties: properties = {} } = this.#options;
     const options = {
-      ...this.#child({}),
+      ...this.#child(),
       nodes: this.#options.separateController
         ? separateNodes({ controllers: [CONTROLLER_ID], brokers: combinedNodes(count).map(({ nodeId }) => nodeId) })
         : combinedNodes(count),
@@ -254,7 +254,7 @@ class StackStarter {
     const start = async (service: string, index: number): Promise<readonly [string, string]> => {
       const name = index === 0 ? service : `${service}-${index + 1}`;
       const options = {
-        ...this.#child({ port: service === 'booking-api' ? apis.ports[index] : ports[service] }),
+        ...this.#child(service === 'booking-api' ? apis.ports[index] : ports[service]),
         app: appOf(service),
         name,
         // On a machine with few cores, the warm-up of each API slows down the start of all apps.
@@ -309,15 +309,9 @@ class StackStarter {
     };
   }
 
-  /** Returns the options that all child processes have in common. Undefined options are omitted. */
-  #child(options: { readonly port?: number | undefined; readonly durable?: boolean | undefined }): ChildOptions {
-    const { port, durable } = options;
-    return {
-      dataDirectory: this.#dataDirectory,
-      signal: this.#signal,
-      ...(port === undefined ? {} : { port }),
-      ...(durable === undefined ? {} : { durable }),
-    };
+  /** Returns the options that all child processes have in common. An undefined port is omitted. */
+  #child(port?: number): ChildOptions {
+    return { dataDirectory: this.#dataDirectory, signal: this.#signal, ...(port === undefined ? {} : { port }) };
   }
 
   /** Waits for all promises. The first failure aborts the others and is passed to the caller. */
@@ -351,5 +345,4 @@ interface ChildOptions {
   readonly dataDirectory: string;
   readonly signal: AbortSignal;
   readonly port?: number;
-  readonly durable?: boolean;
 }
