@@ -1,6 +1,6 @@
 import { reservationEvents } from '@seatlog/booking';
 import type { Admin, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
-import { byPartition, type TopicLog } from './positions/gaps.ts';
+import { byPartition, type PartitionLog, type TopicLog } from './positions/gaps.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
 
@@ -36,21 +36,7 @@ export class GroupOffsets {
 
   async readLog(signal?: AbortSignal): Promise<TopicLog> {
     const { topicId, partitions } = await this.#describe(signal);
-    // The offsets of the group come first, so that none is beyond the end.
-    const committed = await this.#committed(partitions, signal);
-    const [starts, ends] = await Promise.all([
-      this.#list(partitions, 'earliest', signal),
-      this.#list(partitions, 'latest', signal),
-    ]);
-    return {
-      topicId,
-      partitions: partitions.map(({ partition }) => ({
-        partition,
-        start: starts.get(partition) ?? 0,
-        end: ends.get(partition) ?? 0,
-        committed: committed.get(partition) ?? null,
-      })),
-    };
+    return { topicId, partitions: await this.#readPartitions(partitions, signal) };
   }
 
   /** Reads only the group's offsets again. This asks one broker, and reading the log asks all of them twice. */
@@ -73,16 +59,11 @@ export class GroupOffsets {
   /** Returns whether every record before these offsets has been processed, or is no longer in the log. */
   async hasReached(targets: Offsets, signal?: AbortSignal): Promise<boolean> {
     const partitions = [...targets.keys()].map((partition) => ({ topic: this.#topic, partition }));
-    const committed = await this.#committed(partitions, signal);
-    const [starts, ends] = await Promise.all([
-      this.#list(partitions, 'earliest', signal),
-      this.#list(partitions, 'latest', signal),
-    ]);
-    return [...targets].every(([partition, target]) => {
-      const [offset = 0, start = 0, end = 0] = [committed, starts, ends].map((offsets) => offsets.get(partition));
+    return (await this.#readPartitions(partitions, signal)).every(({ partition, start, end, committed }) => {
+      const offset = committed ?? 0;
       // A consumer starts again at the first record if its offset is outside the log, for example after a truncation.
       const position = offset < start || offset > end ? start : offset;
-      return position >= Math.min(target, end);
+      return position >= Math.min(targets.get(partition) ?? 0, end);
     });
   }
 
@@ -99,6 +80,21 @@ export class GroupOffsets {
     if (topic === undefined) throw new Error(`${this.#topic} does not exist`);
     const partitions = topic.partitions.map(({ partition }) => ({ topic: this.#topic, partition }));
     return { topicId: topic.topicId ?? '', partitions };
+  }
+
+  async #readPartitions(partitions: readonly TopicPartition[], signal?: AbortSignal): Promise<PartitionLog[]> {
+    // The offsets of the group come first, so that none is beyond the end.
+    const committed = await this.#committed(partitions, signal);
+    const [starts, ends] = await Promise.all([
+      this.#list(partitions, 'earliest', signal),
+      this.#list(partitions, 'latest', signal),
+    ]);
+    return partitions.map(({ partition }) => ({
+      partition,
+      start: starts.get(partition) ?? 0,
+      end: ends.get(partition) ?? 0,
+      committed: committed.get(partition) ?? null,
+    }));
   }
 
   /** Omits partitions without an offset. */
