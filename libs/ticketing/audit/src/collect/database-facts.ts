@@ -1,23 +1,8 @@
 /** Reads all tables in one snapshot. */
-import {
-  type EndReason,
-  type OrderSeat,
-  type OrderStatus,
-  reservationEvents,
-  type ReservationStatus,
-} from '@seatlog/booking';
+import { type EndReason, reservationEvents, type ReservationStatus } from '@seatlog/booking';
 import { DEFAULT_DURATION_MS } from '@seatlog/seating-plans/definitions';
 import pg from 'pg';
 import type { DatabaseFacts, OrderFact, PaymentFact, RefundFact, ReservationFact } from '../facts.ts';
-
-interface OrderRow {
-  readonly id: string;
-  readonly user_id: string;
-  readonly seats: readonly OrderSeat[];
-  readonly status: OrderStatus;
-  readonly reason: EndReason | null;
-  readonly payment_reference: string | null;
-}
 
 interface ReservationRow {
   readonly id: string;
@@ -44,16 +29,6 @@ interface LossRow {
   readonly isRepaired: boolean;
 }
 
-interface RefundRow {
-  readonly id: string;
-  readonly reservation_id: string;
-  readonly order_id: string;
-  readonly amount: number;
-  readonly currency: string;
-  readonly reason: string;
-  readonly payment_reference: string | null;
-}
-
 /**
  * A seat that is for sale today was withdrawn at the time of a decision only if its event was edited later. The margin is
  * for clocks that differ. Release 0.4.0 has counted its edits, but not noted their time.
@@ -63,15 +38,20 @@ const MAY_HAVE_BEEN_WITHDRAWN = `EXISTS (
     seats.status <> 'ON_SALE' OR seats.currency <> reservations.currency
     OR (revision > 1 AND coalesce(edited_at >= reservations.occurred_at - interval '15 seconds', true))))`;
 
+const ORDERS = `
+  SELECT id AS "orderId", user_id AS "userId", seats, status, reason, payment_reference AS "paymentReference"
+  FROM orders`;
 /** bigint columns are cast, because the driver returns them as text. All values are below 2^53. */
-const ORDERS = 'SELECT id, user_id, seats, status, reason, payment_reference FROM orders';
 const RESERVATIONS = `
   SELECT id, order_id, seat_id, user_id, epoch::float8, status, reason, price, currency, occurred_at,
          source_partition, source_offset::float8, admitted_at, recorded_at,
          coalesce(recorded_at <@ ANY((SELECT replays FROM recovery)::tstzrange[]), false) AS is_replayed,
          CASE WHEN reason = 'UNPROCESSABLE' THEN ${MAY_HAVE_BEEN_WITHDRAWN} ELSE false END AS may_have_been_withdrawn
   FROM reservations`;
-const REFUNDS = 'SELECT id, reservation_id, order_id, amount, currency, reason, payment_reference FROM refunds';
+const REFUNDS = `
+  SELECT id AS "refundId", reservation_id AS "reservationId", order_id AS "orderId", reason,
+         json_build_object('amount', amount, 'currency', currency) AS price, payment_reference AS "paymentReference"
+  FROM refunds`;
 const PAYMENTS = `
   SELECT order_id AS "orderId", reference, due_at IS NOT NULL AS "isDue", refunds,
          provider_refunds AS "providerRefunds", disputes
@@ -108,11 +88,11 @@ export async function collectDatabase(databaseUrl: string, eventIds?: readonly s
     return {
       logLosses,
       seatIds: (await rowsOf<{ id: string }>('SELECT id FROM seats')).map(({ id }) => id),
-      orders: (await rowsOf<OrderRow>(ORDERS)).map(toOrder),
+      orders: await rowsOf<OrderFact>(ORDERS),
       reservations: (await rowsOf<ReservationRow>(RESERVATIONS)).map((row) =>
         toReservation(row, row.recorded_at <= lostAt, undone.has(row.id)),
       ),
-      refunds: (await rowsOf<RefundRow>(REFUNDS, "split_part(seat_id, ':', 1)")).map(toRefund),
+      refunds: await rowsOf<RefundFact>(REFUNDS, "split_part(seat_id, ':', 1)"),
       payments: await rowsOf<PaymentFact>(PAYMENTS),
       outbox: await ids(OUTBOX),
       parked: await ids(PARKED),
@@ -122,17 +102,6 @@ export async function collectDatabase(databaseUrl: string, eventIds?: readonly s
   } finally {
     await client.end();
   }
-}
-
-function toOrder(row: OrderRow): OrderFact {
-  return {
-    orderId: row.id,
-    userId: row.user_id,
-    seats: row.seats,
-    status: row.status,
-    reason: row.reason,
-    paymentReference: row.payment_reference,
-  };
 }
 
 function toReservation(row: ReservationRow, isOlderThanLog: boolean, wasAdmitted: boolean): ReservationFact {
@@ -152,16 +121,5 @@ function toReservation(row: ReservationRow, isOlderThanLog: boolean, wasAdmitted
     ...(row.may_have_been_withdrawn ? { mayHaveBeenWithdrawn: true } : {}),
     ...(isOlderThanLog ? { isOlderThanLog } : {}),
     ...(row.admitted_at === null && !wasAdmitted ? {} : { isAdmitted: true }),
-  };
-}
-
-function toRefund(row: RefundRow): RefundFact {
-  return {
-    refundId: row.id,
-    reservationId: row.reservation_id,
-    orderId: row.order_id,
-    price: { amount: row.amount, currency: row.currency },
-    reason: row.reason,
-    paymentReference: row.payment_reference,
   };
 }
