@@ -1,6 +1,9 @@
 /**
  * Coordinates the groups of this broker, with one `GroupPartition` for each `__consumer_offsets` partition that it
- * leads.
+ * leads. It serves the group APIs, the broker's startup and shutdown, and the HTTP endpoints.
+ *
+ * A group belongs to one partition of `__consumer_offsets`, and that partition's leader coordinates it. Requests for
+ * other groups fail with NOT_COORDINATOR, or with COORDINATOR_LOAD_IN_PROGRESS while the partition is loading.
  *
  * Unlike Kafka:
  * - A new coordinator returns COORDINATOR_LOAD_IN_PROGRESS until the high watermark has passed everything that it
@@ -11,8 +14,11 @@
  */
 import type { AppendOptions } from '@seatlog/commit-log';
 import {
+  type ClassicGroupDescription,
   type ConsumerGroupDescription,
+  type FetchedTopic,
   type GroupConfig,
+  type GroupListing,
   type GroupRequest,
   type GroupRequestBody,
   type GroupRequestType,
@@ -31,18 +37,42 @@ import type { FindCoordinatorResult } from '../coordination/coordinator-topic.ts
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { VerifyBatch } from '../replicas/replica-service.ts';
 import { GroupPartition } from './group-partition.ts';
-import type {
-  FetchedOffsets,
-  DescribeGroupResult,
-  ListGroupsResult,
-  GroupService,
-  GroupSummary,
-  TransactionalCommit,
-} from './group-service.ts';
 import { groupSettings } from './group-settings.ts';
 import { isOfType } from './delayed-requests.ts';
 
-export class GroupCoordinator implements GroupService {
+export interface GroupSummary {
+  readonly groupId: string;
+  readonly state: string;
+  readonly members: number;
+  readonly committed: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly offset: number;
+  }[];
+}
+
+export interface FetchedOffsets {
+  readonly errorCode: number;
+  readonly topics: readonly FetchedTopic[];
+}
+
+export interface DescribeGroupResult<Description = ClassicGroupDescription> {
+  readonly errorCode: number;
+  /** Null if this broker coordinates the group's partition, but has no such group of the requested type. */
+  readonly group: Description | null;
+}
+
+export interface ListGroupsResult {
+  readonly errorCode: number;
+  readonly groups: readonly GroupListing[];
+}
+
+export interface TransactionalCommit extends GroupRequestBody<'commit-offsets'> {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
+export class GroupCoordinator {
   readonly #metadata: MetadataService;
   readonly #groupConfig: GroupConfig;
   readonly #runtime: CoordinatorRuntime<GroupPartition>;
@@ -60,16 +90,19 @@ export class GroupCoordinator implements GroupService {
     });
   }
 
+  /** Subscribes to the leadership of `__consumer_offsets` partitions (see `ReplicaManager.onLeadershipChange`). */
   start(): void {
     this.#runtime.start();
     this.#unsubscribe = this.#metadata.subscribe((image, previous) => this.#onMetadataChange(image, previous));
   }
 
+  /** Fails all delayed requests with NOT_COORDINATOR and cancels all timers. */
   stop(): void {
     this.#unsubscribe();
     this.#runtime.stop();
   }
 
+  /** Passes a request to the group's coordinator. `respond` is called exactly once, possibly synchronously. */
   handleRequest<T extends GroupRequestType>(
     type: T,
     request: GroupRequestBody<T>,
@@ -80,6 +113,7 @@ export class GroupCoordinator implements GroupService {
     else lookup.partition.handleRequest(type, request, respond);
   }
 
+  /** Commits offsets once `verify` has confirmed that the group's partition belongs to the transaction. */
   commitInTransaction(
     request: TransactionalCommit,
     verify: VerifyBatch,
@@ -100,6 +134,7 @@ export class GroupCoordinator implements GroupService {
     });
   }
 
+  /** Appends a marker to a partition of `__consumer_offsets`. `done` is called after it has been applied (X34). */
   writeMarker(
     index: number,
     marker: TransactionMarker,
@@ -124,6 +159,10 @@ export class GroupCoordinator implements GroupService {
     if (isOfType(errorResponse, type)) respond(errorResponse);
   }
 
+  /**
+   * Returns the group's committed offsets; those of all topics if `topics` is null. With `requireStable`, partitions
+   * with a commit in an open transaction get an error instead.
+   */
   fetchOffsets(
     groupId: string,
     topics: readonly OffsetFetchTopic[] | null,
@@ -149,20 +188,27 @@ export class GroupCoordinator implements GroupService {
     return { errorCode: ErrorCode.NONE, group: lookup.shard.describeConsumerGroup(groupId) ?? null };
   }
 
+  /** Returns the regular expression that must be resolved for this heartbeat, if any. */
   unresolvedRegex(subscriber: RegexSubscriber, version: number): string | null {
     return this.#runtime.findShard(subscriber.groupId).shard?.unresolvedRegex(subscriber, version) ?? null;
   }
 
+  /** Returns the groups that this broker coordinates. */
   list(): ListGroupsResult {
     const { partitions, isLoading } = this.#runtime;
     if (isLoading) return { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, groups: [] };
     return { errorCode: ErrorCode.NONE, groups: partitions.flatMap(({ shard }) => shard?.list() ?? []) };
   }
 
+  /**
+   * Finds the group's coordinator and its endpoint on the given listener. Creates `__consumer_offsets` if it does not
+   * exist.
+   */
   findCoordinator(groupId: string, listenerName: string, done: (coordinator: FindCoordinatorResult) => void): void {
     this.#runtime.findCoordinator(groupId, listenerName, done);
   }
 
+  /** For `/state` and the `kafka_consumergroup_*` metrics. */
   summaries(): readonly GroupSummary[] {
     return this.#runtime.partitions.flatMap(({ shard }) =>
       shard === null ? [] : shard.list().map(({ groupId }) => summaryOf(shard, groupId)),

@@ -3,7 +3,7 @@
  * as Dead without an error, as in Kafka's handling of these versions.
  */
 import { apis, ErrorCode, type ResponseInput } from '@seatlog/kafka-protocol';
-import type { GroupService } from '../groups/group-service.ts';
+import type { GroupCoordinator } from '../groups/group-coordinator.ts';
 import { groupOperations } from '../metadata/authorized-operations.ts';
 import { defineHandler } from '../requests/handler.ts';
 
@@ -19,7 +19,7 @@ export const describeGroups = defineHandler(apis.describeGroups, ({ groups }) =>
   });
 });
 
-function describe(groups: GroupService, groupId: string): DescribedGroupResponse {
+function describe(groups: GroupCoordinator, groupId: string): DescribedGroupResponse {
   const { errorCode, group } = groups.describe(groupId);
   const isMissing = errorCode === ErrorCode.NONE && group === null;
   return {

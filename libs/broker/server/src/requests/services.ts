@@ -13,7 +13,7 @@ import type { Clock, Random, Timers, Turns } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { AutoTopicCreationManager } from '../controller/auto-topic-creation-manager.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
-import type { GroupService } from '../groups/group-service.ts';
+import type { GroupCoordinator } from '../groups/group-coordinator.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { BrokerMetrics } from '../metrics.ts';
@@ -35,7 +35,7 @@ export interface BrokerServices {
   readonly metadata: MetadataService;
   readonly replicas: ReplicaService;
   readonly fetchSessions: FetchSessionCache;
-  readonly groups: GroupService;
+  readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   readonly producerIds: ProducerIdManager;
   readonly controllerChannel: ControllerRequests;
