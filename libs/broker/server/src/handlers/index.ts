@@ -2,6 +2,7 @@
  * The APIs that this broker serves, by key. ApiVersions advertises exactly these, with the version ranges of
  * kafka-protocol.
  */
+import { administrationHandlers } from '../controller/administration-handlers.ts';
 import { forwardToController } from '../controller/forward-to-controller.ts';
 import { produce } from './00-produce.ts';
 import { fetch } from './01-fetch.ts';
@@ -18,8 +19,6 @@ import { describeGroups } from './15-describe-groups.ts';
 import { listGroups } from './16-list-groups.ts';
 import { saslHandshake } from './17-sasl-handshake.ts';
 import { apiVersions } from './18-api-versions.ts';
-import { createTopics } from './19-create-topics.ts';
-import { deleteTopics } from './20-delete-topics.ts';
 import { deleteRecords } from './21-delete-records.ts';
 import { initProducerId } from './22-init-producer-id.ts';
 import { offsetForLeaderEpoch } from './23-offset-for-leader-epoch.ts';
@@ -29,27 +28,16 @@ import { endTxn } from './26-end-txn.ts';
 import { writeTxnMarkers } from './27-write-txn-markers.ts';
 import { txnOffsetCommit } from './28-txn-offset-commit.ts';
 import { describeAcls } from './29-describe-acls.ts';
-import { createAcls } from './30-create-acls.ts';
-import { deleteAcls } from './31-delete-acls.ts';
 import { describeConfigs } from './32-describe-configs.ts';
-import { alterConfigs } from './33-alter-configs.ts';
 import { describeLogDirs } from './35-describe-log-dirs.ts';
 import { saslAuthenticate } from './36-sasl-authenticate.ts';
-import { createPartitions } from './37-create-partitions.ts';
 import { deleteGroups } from './42-delete-groups.ts';
-import { electLeaders } from './43-elect-leaders.ts';
-import { incrementalAlterConfigs } from './44-incremental-alter-configs.ts';
-import { alterPartitionReassignments } from './45-alter-partition-reassignments.ts';
-import { listPartitionReassignments } from './46-list-partition-reassignments.ts';
 import { offsetDelete } from './47-offset-delete.ts';
 import { describeClientQuotas } from './48-describe-client-quotas.ts';
 import { describeUserScramCredentials } from './50-describe-user-scram-credentials.ts';
-import { alterUserScramCredentials } from './51-alter-user-scram-credentials.ts';
 import { describeQuorum } from './55-describe-quorum.ts';
-import { updateFeatures } from './57-update-features.ts';
 import { describeCluster } from './60-describe-cluster.ts';
 import { describeProducers } from './61-describe-producers.ts';
-import { unregisterBroker } from './64-unregister-broker.ts';
 import { describeTransactions } from './65-describe-transactions.ts';
 import { listTransactions } from './66-list-transactions.ts';
 import { consumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts';
@@ -58,7 +46,7 @@ import { describeTopicPartitions } from './75-describe-topic-partitions.ts';
 import { shareGroupHeartbeat } from './76-share-group-heartbeat.ts';
 import type { HandlerDefinition } from '../requests/handler.ts';
 
-export const handlerTable: readonly HandlerDefinition[] = [
+const localHandlers: readonly HandlerDefinition[] = [
   produce,
   fetch,
   listOffsets,
@@ -74,8 +62,6 @@ export const handlerTable: readonly HandlerDefinition[] = [
   listGroups,
   saslHandshake,
   apiVersions,
-  forwardToController(createTopics),
-  forwardToController(deleteTopics),
   deleteRecords,
   initProducerId,
   offsetForLeaderEpoch,
@@ -85,27 +71,16 @@ export const handlerTable: readonly HandlerDefinition[] = [
   writeTxnMarkers,
   txnOffsetCommit,
   describeAcls,
-  forwardToController(createAcls),
-  forwardToController(deleteAcls),
   describeConfigs,
-  forwardToController(alterConfigs),
   describeLogDirs,
   saslAuthenticate,
-  forwardToController(createPartitions),
   deleteGroups,
-  forwardToController(electLeaders),
-  forwardToController(incrementalAlterConfigs),
-  forwardToController(alterPartitionReassignments),
-  forwardToController(listPartitionReassignments),
   offsetDelete,
   describeClientQuotas,
   describeUserScramCredentials,
-  forwardToController(alterUserScramCredentials),
   describeQuorum,
-  forwardToController(updateFeatures),
   describeCluster,
   describeProducers,
-  forwardToController(unregisterBroker),
   describeTransactions,
   listTransactions,
   consumerGroupHeartbeat,
@@ -113,3 +88,9 @@ export const handlerTable: readonly HandlerDefinition[] = [
   describeTopicPartitions,
   shareGroupHeartbeat,
 ];
+
+/** The metrics list the APIs in this order. */
+export const handlerTable: readonly HandlerDefinition[] = [
+  ...localHandlers,
+  ...administrationHandlers.map(forwardToController),
+].sort((left, right) => left.api.key - right.api.key);
