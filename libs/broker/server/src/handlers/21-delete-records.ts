@@ -5,6 +5,7 @@
  */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { isInternalTopic } from '@seatlog/metadata-quorum';
+import { gather } from '../coordination/gather.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler } from '../requests/handler.ts';
 
@@ -15,25 +16,19 @@ interface PartitionResult {
 }
 
 export const deleteRecords = defineHandler(apis.deleteRecords, (services) => (request, _context, respond) => {
-  const results: { readonly name: string; readonly partitions: PartitionResult[] }[] = [];
-  // Starts at 1, so that a partition that completes synchronously cannot complete the whole request.
-  let pending = 1;
-  const finishOne = (): void => {
-    pending -= 1;
-    if (pending === 0) respond({ throttleTimeMs: 0, topics: results });
-  };
-  for (const { name, partitions } of request.topics) {
-    const topicResults: PartitionResult[] = [];
-    results.push({ name, partitions: topicResults });
-    for (const [index, { partitionIndex, offset }] of partitions.entries()) {
-      pending += 1;
-      deletePartition(services, name, partitionIndex, offset, request.timeoutMs, (errorCode, lowWatermark) => {
-        topicResults[index] = { partitionIndex, errorCode, lowWatermark };
-        finishOne();
-      });
-    }
-  }
-  finishOne();
+  gather(
+    request.topics,
+    ({ name, partitions }, topicDone: (result: { name: string; partitions: PartitionResult[] }) => void) =>
+      gather(
+        partitions,
+        ({ partitionIndex, offset }, done: (result: PartitionResult) => void) =>
+          deletePartition(services, name, partitionIndex, offset, request.timeoutMs, (errorCode, lowWatermark) =>
+            done({ partitionIndex, errorCode, lowWatermark }),
+          ),
+        (results) => topicDone({ name, partitions: results }),
+      ),
+    (topics) => respond({ throttleTimeMs: 0, topics }),
+  );
 });
 
 function deletePartition(
