@@ -4,6 +4,7 @@
  */
 import type { Timers } from '@seatlog/runtime';
 import type { MetadataImage } from '@seatlog/metadata-quorum';
+import { waitUntilVisible } from '../controller/metadata-visibility.ts';
 import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
 
 /** Long enough for several heartbeats, which brokers in a controlled shutdown send more often. */
@@ -14,17 +15,8 @@ export function waitForControlledShutdowns(quorum: MetadataQuorum, timers: Timer
     [...brokers.values()].some(
       ({ id, inControlledShutdown, fenced }) => id !== quorum.nodeId && inControlledShutdown && !fenced,
     );
-  if (!quorum.voters.some(({ id }) => id === quorum.nodeId) || !hasPendingShutdown(quorum.image))
-    return Promise.resolve();
-  return new Promise((resolve) => {
-    const finish = (): void => {
-      unsubscribe();
-      cancelLimit();
-      resolve();
-    };
-    const unsubscribe = quorum.subscribe((image) => {
-      if (!hasPendingShutdown(image)) finish();
-    });
-    const cancelLimit = timers.schedule(MAX_WAIT_MS, finish);
-  });
+  if (!quorum.voters.some(({ id }) => id === quorum.nodeId)) return Promise.resolve();
+  return new Promise((resolve) =>
+    waitUntilVisible(quorum, timers, (image) => !hasPendingShutdown(image), MAX_WAIT_MS, resolve),
+  );
 }
