@@ -30,6 +30,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import { initialCredentialRecords } from '../config/initial-credentials.ts';
 import type { Logger } from '../logger.ts';
 import type { BrokerMetrics } from '../metrics.ts';
+import { notController } from '../raft/active-controller.ts';
 import type { ControllerTerm, MetadataQuorum } from '../raft/metadata-quorum.ts';
 import { BrokerSessions } from './broker-sessions.ts';
 import { LeaderRebalancer } from './leader-rebalancer.ts';
@@ -144,8 +145,7 @@ export class ActiveControllerService {
   ): void {
     const active = this.#active;
     if (active !== null) return active.term.change((image) => decide(active, image), done);
-    const message = 'This node is not the active controller.';
-    done({ type: 'failed', errorCode: ErrorCode.NOT_CONTROLLER, message });
+    done(notController());
   }
 
   #begin(term: ControllerTerm): void {

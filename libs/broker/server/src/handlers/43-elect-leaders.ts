@@ -13,11 +13,7 @@ export const electLeaders = defineAdministration(
   ({ metadata, topicCreation }) =>
     (request, { apiVersion }, respond) => {
       const fail = (errorCode: number, message: string | null): void =>
-        respond({
-          throttleTimeMs: 0,
-          ...(apiVersion >= TOP_LEVEL_ERROR_FROM ? { errorCode } : {}),
-          replicaElectionResults: failedPartitions(request, errorCode, message),
-        });
+        respond(failedElections(request, apiVersion, errorCode, message));
       metadata.change(
         (image) => decideElections(image, request, topicCreation.schema),
         (outcome) => {
@@ -26,25 +22,24 @@ export const electLeaders = defineAdministration(
           if (errorCode !== ErrorCode.NONE) {
             return fail(errorCode, `Unknown election type ${request.electionType}.`);
           }
-          respond({
-            throttleTimeMs: 0,
-            replicaElectionResults: replicaElectionResults.map(({ topic, partitionResult }) => ({
-              topic,
-              partitionResult: [...partitionResult],
-            })),
-          });
+          respond({ throttleTimeMs: 0, replicaElectionResults });
         },
       );
     },
 );
 
-function failedPartitions(
+export function failedElections(
   { topicPartitions }: RequestOf<typeof apis.electLeaders>,
+  apiVersion: number,
   errorCode: number,
   errorMessage: string | null,
 ) {
-  return (topicPartitions ?? []).map(({ topic, partitions }) => ({
-    topic,
-    partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),
-  }));
+  return {
+    throttleTimeMs: 0,
+    errorCode: apiVersion >= TOP_LEVEL_ERROR_FROM ? errorCode : ErrorCode.NONE,
+    replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
+      topic,
+      partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),
+    })),
+  };
 }

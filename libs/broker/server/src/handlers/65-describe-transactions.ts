@@ -2,7 +2,7 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { defineHandler } from '../requests/handler.ts';
 
-const NO_STATE = {
+export const NO_STATE = {
   transactionState: '',
   transactionTimeoutMs: 0,
   transactionStartTimeMs: 0,

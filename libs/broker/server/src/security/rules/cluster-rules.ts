@@ -1,9 +1,9 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
+import { failedElections } from '../../handlers/43-elect-leaders.ts';
 import type { Operation } from '../access.ts';
 import type { Rule, Rules } from './rule.ts';
 
 const error = { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: 'Cluster authorization failed.' };
-const ELECTION_ERROR_FROM = 1;
 
 export const clusterRules = {
   describeCluster: (request, access) => ({
@@ -33,14 +33,9 @@ export const clusterRules = {
     throttleTimeMs: 0,
     results: [...deletions, ...upsertions].map(({ name }) => ({ user: name, ...error })),
   })),
-  electLeaders: requiring('ALTER', ({ topicPartitions }, apiVersion) => ({
-    throttleTimeMs: 0,
-    errorCode: apiVersion >= ELECTION_ERROR_FROM ? error.errorCode : ErrorCode.NONE,
-    replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
-      topic,
-      partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),
-    })),
-  })),
+  electLeaders: requiring('ALTER', (request, apiVersion) =>
+    failedElections(request, apiVersion, error.errorCode, error.errorMessage),
+  ),
 } satisfies Partial<Rules>;
 
 function requiring<Request, Response>(

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
+import { NO_STATE } from '../../handlers/65-describe-transactions.ts';
 import { appending, partitionErrors, type Rules, split } from './rule.ts';
 
 const errorCode = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
@@ -68,15 +69,6 @@ export const transactionRules = {
 
   describeTransactions(request, access) {
     const [transactionalIds, denied] = split(request.transactionalIds, (id) => access.transactionalId('DESCRIBE', id));
-    const error = {
-      errorCode,
-      transactionState: '',
-      transactionTimeoutMs: 0,
-      transactionStartTimeMs: 0,
-      producerId: 0,
-      producerEpoch: 0,
-      topics: [],
-    };
     return {
       request: { transactionalIds },
       amend: ({ transactionStates }) => ({
@@ -86,7 +78,7 @@ export const transactionRules = {
             ...state,
             topics: state.topics.filter(({ topic }) => access.silent.topic('DESCRIBE', topic)),
           })),
-          ...denied.map((transactionalId) => ({ transactionalId, ...error })),
+          ...denied.map((transactionalId) => ({ ...NO_STATE, transactionalId, errorCode })),
         ],
       }),
     };
