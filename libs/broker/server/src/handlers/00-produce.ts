@@ -21,7 +21,7 @@ import type { ProduceOutcome } from '@seatlog/replication';
 import type { PartitionBatch } from '../replicas/replica-service.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler, type DirectHandler } from '../requests/handler.ts';
-import { ProduceResponses } from './produce-response.ts';
+import { produceResponse } from './produce-response.ts';
 
 /** First version that allows zstd. */
 const ZSTD_FROM = 7;
@@ -31,17 +31,14 @@ const NO_RECORDS = new Uint8Array(0);
 
 export const produce = defineHandler(
   apis.produce,
-  (services) => {
-    const responses = new ProduceResponses(services);
-    return (request, context, respond) => {
-      const batches = request.topicData.flatMap(({ name, partitionData }) =>
-        // Null records get INVALID_RECORD. Kafka never responds to such a request.
-        partitionData.map(({ index, records }) => ({ topic: name, partition: index, batch: records ?? NO_RECORDS })),
-      );
-      append(services, request, context.apiVersion, batches, context, (outcomes) =>
-        respond(outcomes === null ? null : responses.build(request.topicData, outcomes, context)),
-      );
-    };
+  (services) => (request, context, respond) => {
+    const batches = request.topicData.flatMap(({ name, partitionData }) =>
+      // Null records get INVALID_RECORD. Kafka never responds to such a request.
+      partitionData.map(({ index, records }) => ({ topic: name, partition: index, batch: records ?? NO_RECORDS })),
+    );
+    append(services, request, context.apiVersion, batches, context, (outcomes) =>
+      respond(outcomes === null ? null : produceResponse(services, request.topicData, outcomes, context)),
+    );
   },
   { pipelined: true, direct: produceToSinglePartition },
 );
@@ -51,7 +48,6 @@ export const produce = defineHandler(
  * objects.
  */
 function produceToSinglePartition(services: BrokerServices): DirectHandler {
-  const responses = new ProduceResponses(services);
   return (frame, exchange) => {
     const request = readSinglePartitionProduce(frame);
     if (request === null) return false;
@@ -65,7 +61,8 @@ function produceToSinglePartition(services: BrokerServices): DirectHandler {
         exchange.respondDirectly((output) => writeSinglePartitionProduceResponse(output, request, outcome));
       } else {
         const topicData = [{ name: topic, partitionData: [{ index, records }] }];
-        const response = responses.build(topicData, outcomes, { apiVersion, listenerName: exchange.listenerName });
+        const context = { apiVersion, listenerName: exchange.listenerName };
+        const response = produceResponse(services, topicData, outcomes, context);
         exchange.respond(encodeResponse(apis.produce, apiVersion, correlationId, response));
       }
     });

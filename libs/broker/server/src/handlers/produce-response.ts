@@ -20,53 +20,34 @@ const UNKNOWN_OUTCOME: ProduceOutcome = {
   logStartOffset: -1,
 };
 
-export class ProduceResponses {
-  readonly #services: BrokerServices;
-
-  constructor(services: BrokerServices) {
-    this.#services = services;
-  }
-
-  build(
-    topicData: TopicData,
-    outcomes: readonly ProduceOutcome[],
-    context: { readonly apiVersion: number; readonly listenerName: string },
-  ): ProduceResponse {
-    const responses: { readonly name: string; readonly partitionResponses: PartitionResponse[] }[] = [];
-    const leaders: number[] = [];
-    let batchIndex = 0;
-    for (const { name, partitionData } of topicData) {
-      const partitionResponses: PartitionResponse[] = [];
-      responses.push({ name, partitionResponses });
-      for (const { index } of partitionData) {
-        const outcome = outcomes[batchIndex++] ?? UNKNOWN_OUTCOME;
-        const response = partitionResponse(index, outcome);
-        partitionResponses.push(
-          outcome.errorCode === ErrorCode.NONE
-            ? response
-            : this.#errorResponse(name, response, context.apiVersion, leaders),
-        );
+export function produceResponse(
+  { metrics, metadata: { image } }: BrokerServices,
+  topicData: TopicData,
+  outcomes: readonly ProduceOutcome[],
+  context: { readonly apiVersion: number; readonly listenerName: string },
+): ProduceResponse {
+  const responses: { readonly name: string; readonly partitionResponses: PartitionResponse[] }[] = [];
+  const leaders: number[] = [];
+  let batchIndex = 0;
+  for (const { name, partitionData } of topicData) {
+    const partitionResponses: PartitionResponse[] = [];
+    responses.push({ name, partitionResponses });
+    for (const { index } of partitionData) {
+      const outcome = outcomes[batchIndex++] ?? UNKNOWN_OUTCOME;
+      if (outcome.errorCode !== ErrorCode.NONE) metrics.failedProduceRequests += 1;
+      let response = partitionResponse(index, outcome);
+      // Adds the current leader to the error if this version has a field for it.
+      if (outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && context.apiVersion >= LEADER_HINT_FROM) {
+        const partition = image.topics.get(name)?.partitions[index];
+        const currentLeader = { leaderId: partition?.leader ?? -1, leaderEpoch: partition?.leaderEpoch ?? -1 };
+        leaders.push(currentLeader.leaderId);
+        response = { ...response, currentLeader };
       }
+      partitionResponses.push(response);
     }
-    const nodeEndpoints =
-      leaders.length === 0 ? [] : leaderEndpoints(this.#services.metadata.image, context.listenerName, leaders);
-    return { responses, nodeEndpoints };
   }
-
-  /** Adds the current leader to the error if this version has a field for it. */
-  #errorResponse(topic: string, response: PartitionResponse, apiVersion: number, leaders: number[]): PartitionResponse {
-    this.#services.metrics.failedProduceRequests += 1;
-    const { errorCode, index } = response;
-    if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER || apiVersion < LEADER_HINT_FROM) return response;
-    const currentLeader = this.#currentLeader(topic, index);
-    leaders.push(currentLeader.leaderId);
-    return { ...response, currentLeader };
-  }
-
-  #currentLeader(topic: string, index: number): { leaderId: number; leaderEpoch: number } {
-    const partition = this.#services.metadata.image.topics.get(topic)?.partitions[index];
-    return { leaderId: partition?.leader ?? -1, leaderEpoch: partition?.leaderEpoch ?? -1 };
-  }
+  const nodeEndpoints = leaders.length === 0 ? [] : leaderEndpoints(image, context.listenerName, leaders);
+  return { responses, nodeEndpoints };
 }
 
 function partitionResponse(index: number, outcome: ProduceOutcome): PartitionResponse {
