@@ -1,9 +1,9 @@
 import type { Clock } from '@seatlog/runtime';
-import type { ClusterView } from '@seatlog/replication';
 import type { Logger } from '../logger.ts';
 import type { BrokerMetrics } from '../metrics.ts';
 import type { EffectQueue } from './effect-queue.ts';
 import type { FetcherConnections } from './fetcher-connections.ts';
+import type { ImageClusterView } from './image-cluster-view.ts';
 import type { AlterPartitionSender } from './alter-partition-sender.ts';
 import type { AssignmentsSender } from './assignments-sender.ts';
 import type { PartitionObserver } from './partition-observer.ts';
@@ -12,7 +12,7 @@ import type { LeadershipChange } from './replica-service.ts';
 /** Dependencies that all replicas of a broker share. */
 export interface PartitionContext {
   readonly nodeId: number;
-  readonly cluster: ClusterView;
+  readonly cluster: ImageClusterView;
   readonly clock: Clock;
   readonly effectQueue: EffectQueue;
   readonly fetchers: FetcherConnections;

@@ -37,7 +37,7 @@ import type {
   ProduceRequest,
   ReplicaService,
 } from './replica-service.ts';
-import { describeFetchers, createReplication, type Replication, type ReplicationOptions } from './replication.ts';
+import { describeFetchers, createPartitionContext, type ReplicationOptions } from './replication.ts';
 
 const NO_BATCH = { topic: '', partition: -1, batch: new Uint8Array(0) };
 const FROM_CLIENT: AppendOptions = { origin: 'client' };
@@ -58,7 +58,6 @@ export class ReplicaManager implements ReplicaService {
   /** Called when the log of a replica rejects all appends until it is reopened. */
   onFenced: (partition: Partition) => void = () => {};
   readonly #options: ReplicationOptions;
-  readonly #replication: Replication;
   readonly #partitionContext: PartitionContext;
   readonly #byTopic = new Map<string, (Partition | undefined)[]>();
   readonly #byLog = new Map<PartitionLog, Partition>();
@@ -70,33 +69,33 @@ export class ReplicaManager implements ReplicaService {
   constructor(options: ReplicationOptions) {
     this.#options = options;
     this.disk = new DiskWatch(options);
-    this.#replication = createReplication(options, (topicId, index) => this.#byId(topicId, index));
-    this.#partitionContext = {
-      ...this.#replication.partitionContext,
-      leadershipChanged: (change) => this.#notifyListeners(change),
-    };
+    this.#partitionContext = createPartitionContext(
+      options,
+      (topicId, index) => this.#byId(topicId, index),
+      (change) => this.#notifyListeners(change),
+    );
   }
 
   connect({ metadata, controller, brokerEpoch }: ClusterServices): void {
     this.#metadata = metadata;
     if (controller !== null) {
-      this.#replication.alterPartitionSender.setController(controller);
-      this.#replication.assignmentsSender.setController(controller);
+      this.#partitionContext.alterPartitionSender.setController(controller);
+      this.#partitionContext.assignmentsSender.setController(controller);
     }
-    this.#replication.cluster.registeredEpoch = brokerEpoch;
+    this.#partitionContext.cluster.registeredEpoch = brokerEpoch;
     this.#scheduleLagCheck();
   }
 
   /** Updates the brokers of the cluster. Must be called before the partitions of the same image are applied. */
   updateBrokers(image: MetadataImage): void {
-    const { cluster } = this.#replication;
+    const { cluster } = this.#partitionContext;
     const haveBrokersChanged = cluster.image.brokers !== image.brokers;
     cluster.image = image;
     if (haveBrokersChanged) this.#notifyLeaders({ type: 'brokers-changed' });
   }
 
   get fetchers(): readonly FetcherDescription[] {
-    return describeFetchers(this.#replication.fetchers);
+    return describeFetchers(this.#partitionContext.fetchers);
   }
 
   get nextLagCheckMs(): number {
@@ -108,7 +107,7 @@ export class ReplicaManager implements ReplicaService {
   }
 
   get maxLag(): number {
-    return this.#replication.fetchers.maxLag;
+    return this.#partitionContext.fetchers.maxLag;
   }
 
   partition(topic: string, partition: number): Partition | undefined {
@@ -207,7 +206,7 @@ export class ReplicaManager implements ReplicaService {
       isOffline: isReplicaOffline(partition, nodeId),
       checkFreeSpace: (done: () => void) => done(),
     };
-    this.#replication.assignmentsSender.onReplicaChanged(replica);
+    this.#partitionContext.assignmentsSender.onReplicaChanged(replica);
   }
 
   /** Removes a replica and completes the requests that wait on it. */
@@ -217,7 +216,7 @@ export class ReplicaManager implements ReplicaService {
     partitions[partition.index] = undefined;
     if (partitions.every((other) => other === undefined)) this.#byTopic.delete(partition.topic);
     this.#byLog.delete(partition.log);
-    this.#replication.assignmentsSender.removeReplica(partition);
+    this.#partitionContext.assignmentsSender.removeReplica(partition);
     partition.stop();
     this.#notifyListeners({ type: 'deleted', topic: partition.topic, partition: partition.index });
   }
@@ -257,9 +256,9 @@ export class ReplicaManager implements ReplicaService {
     this.#cancelLagCheck = null;
     this.disk.stop();
     for (const partition of this.partitions()) partition.stop();
-    this.#replication.fetchers.stop();
-    this.#replication.alterPartitionSender.stop();
-    this.#replication.assignmentsSender.stop();
+    this.#partitionContext.fetchers.stop();
+    this.#partitionContext.alterPartitionSender.stop();
+    this.#partitionContext.assignmentsSender.stop();
   }
 
   #notifyListeners(change: LeadershipChange): void {
@@ -267,7 +266,7 @@ export class ReplicaManager implements ReplicaService {
   }
 
   #byId(topicId: string, index: number): Partition | undefined {
-    const name = this.#replication.cluster.image.topicNamesById.get(topicId);
+    const name = this.#partitionContext.cluster.image.topicNamesById.get(topicId);
     const partition = name === undefined ? undefined : this.partition(name, index);
     return partition?.topicId === topicId ? partition : undefined;
   }

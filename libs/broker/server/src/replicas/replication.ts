@@ -24,18 +24,11 @@ export interface ReplicationOptions {
   readonly metrics: BrokerMetrics;
 }
 
-export interface Replication {
-  readonly cluster: ImageClusterView;
-  readonly fetchers: FetcherConnections;
-  readonly alterPartitionSender: AlterPartitionSender;
-  readonly assignmentsSender: AssignmentsSender;
-  readonly partitionContext: Omit<PartitionContext, 'leadershipChanged'>;
-}
-
-export function createReplication(
+export function createPartitionContext(
   { config, clock, timers, network, log, metrics }: ReplicationOptions,
   findPartition: (topicId: string, index: number) => Partition | undefined,
-): Replication {
+  leadershipChanged: PartitionContext['leadershipChanged'],
+): PartitionContext {
   const { values } = config;
   const nodeId = values['node.id'];
   const cluster = new ImageClusterView(nodeId);
@@ -74,24 +67,19 @@ export function createReplication(
   });
   const assignmentsSender = new AssignmentsSender({ nodeId, cluster, timers, log });
   return {
+    nodeId,
     cluster,
+    clock,
+    effectQueue,
     fetchers,
     alterPartitionSender,
     assignmentsSender,
-    partitionContext: {
-      nodeId,
-      cluster,
-      clock,
-      effectQueue,
-      fetchers,
-      alterPartitionSender,
-      assignmentsSender,
-      log,
-      metrics,
-      replicaLagTimeMaxMs: values['replica.lag.time.max.ms'],
-      fetchBackoffMs: values['replica.fetch.backoff.ms'],
-      observer: null,
-    },
+    log,
+    metrics,
+    replicaLagTimeMaxMs: values['replica.lag.time.max.ms'],
+    fetchBackoffMs: values['replica.fetch.backoff.ms'],
+    leadershipChanged,
+    observer: null,
   };
 }
 
