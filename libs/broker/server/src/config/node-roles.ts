@@ -2,16 +2,17 @@
  * Roles of a node, its listeners, and the voters of the metadata quorum. A node with both roles and no configured
  * voters is a quorum of one and needs no controller listener.
  */
+import type { QuorumVoter } from '@seatlog/metadata-quorum';
 import { ConfigError } from './config-error.ts';
 import type { BrokerConfigValues } from './definitions.ts';
 import { type Listener, parseListeners } from './listener.ts';
-import { parseVoters, type VoterAddress } from './quorum-voters.ts';
+import { parseVoters } from './quorum-voters.ts';
 
 export interface NodeRoles {
   readonly isBroker: boolean;
   readonly isController: boolean;
   /** Empty if this node is the only voter and no other node connects to it. */
-  readonly voters: readonly VoterAddress[];
+  readonly voters: readonly QuorumVoter[];
   readonly clientListeners: readonly Listener[];
   readonly controllerListeners: readonly Listener[];
 }

@@ -1,16 +1,11 @@
+import type { QuorumVoter } from '@seatlog/metadata-quorum';
 import { InputError, parseAddress, quoted } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
-
-export interface VoterAddress {
-  readonly id: number;
-  readonly host: string;
-  readonly port: number;
-}
 
 const KEY = 'controller.quorum.voters';
 const MAX_NODE_ID = 2_147_483_647;
 
-export function parseVoters(texts: readonly string[]): readonly VoterAddress[] {
+export function parseVoters(texts: readonly string[]): readonly QuorumVoter[] {
   const voters = texts.map(parseVoter);
   const seen = new Set<number>();
   for (const { id } of voters) {
@@ -20,7 +15,7 @@ export function parseVoters(texts: readonly string[]): readonly VoterAddress[] {
   return voters;
 }
 
-function parseVoter(text: string): VoterAddress {
+function parseVoter(text: string): QuorumVoter {
   const [, id, address = ''] = /^(\d{1,10})\s*@(.*)$/.exec(text) ?? [];
   try {
     if (Number(id) <= MAX_NODE_ID) return { id: Number(id), ...parseAddress(address) };

@@ -13,20 +13,16 @@ import type {
   ControllerResult,
   PreviousLeader,
   QuorumDescription,
+  QuorumVoter,
 } from '@seatlog/metadata-quorum';
 import type { MetadataService } from '../metadata/metadata-service.ts';
+
+export type { QuorumVoter };
 
 export interface QuorumLeader {
   /** -1 if the leader is unknown. */
   readonly id: number;
   readonly epoch: number;
-}
-
-/** A voter of the quorum, with the address of its controller listener. */
-export interface QuorumVoter {
-  readonly id: number;
-  readonly host: string;
-  readonly port: number;
 }
 
 /** A period in which this node is the active controller. */
@@ -57,6 +53,7 @@ export interface TermListener {
 
 export interface MetadataQuorum extends MetadataService {
   readonly leader: QuorumLeader;
+  /** The voters of the quorum, with the addresses of their controller listeners. */
   readonly voters: readonly QuorumVoter[];
   /**
    * During a term: the leader that this node followed before, and the time of the last contact with it. Null if there

@@ -21,6 +21,7 @@ import {
   type ElectionState,
   type ReceivedRequest,
   type RespondEffect,
+  type ResponseToSend,
   type SendRequestEffect,
   type SnapshotEffect,
   type QuorumStateEffect,
@@ -30,7 +31,7 @@ import type { Logger } from '../logger.ts';
 import { fetchedBatches } from './fetched-batches.ts';
 import type { EncodedBatch, MetadataLog } from './metadata-log.ts';
 import type { QuorumConnections } from './quorum-connections.ts';
-import { type ReadyResponse, withRecords } from './quorum-records.ts';
+import { withRecords } from './quorum-records.ts';
 import type { QuorumStateFile } from './quorum-state-file.ts';
 
 const SHORTAGE_RETRY_MS = 1000;
@@ -77,7 +78,7 @@ export class QuorumDriver {
   readonly #owner: QuorumDriverOwner;
   readonly #storedState: ElectionState | null;
   #replica: QuorumReplica<EncodedBatch>;
-  readonly #pendingResponses = new Map<number, (response: ReadyResponse['body']) => void>();
+  readonly #pendingResponses = new Map<number, (response: ResponseToSend['body']) => void>();
   #events: QuorumEvent<EncodedBatch>[] = [];
   #effects: Effect[] = [];
   #nextToken = 1;
@@ -152,7 +153,7 @@ export class QuorumDriver {
   ): void {
     const token = this.#nextToken++;
     // The casts are safe: the replica responds to each request with the type of its API, and `body` belongs to `api`.
-    this.#pendingResponses.set(token, respond as (response: ReadyResponse['body']) => void);
+    this.#pendingResponses.set(token, respond as (response: ResponseToSend['body']) => void);
     this.enqueue({ type: 'request', token, ...({ api, body } as ReceivedRequest) });
   }
 

@@ -3,9 +3,7 @@ import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { LogReadRequest, RespondEffect, ResponseToSend, SnapshotReadRequest } from '@seatlog/metadata-quorum';
 import type { MetadataLog } from './metadata-log.ts';
 
-export type ReadyResponse = ResponseToSend;
-
-export function withRecords(response: RespondEffect, log: MetadataLog): ReadyResponse {
+export function withRecords(response: RespondEffect, log: MetadataLog): ResponseToSend {
   const { read } = response;
   if (read === null) return response;
   if (response.api === 'fetch' && read.from === 'log') return withBatches(response, read, log);
@@ -17,7 +15,7 @@ function withBatches(
   { api, body }: ResponseToSend & { readonly api: 'fetch' },
   { fromOffset, toOffset, maxBytes }: LogReadRequest,
   log: MetadataLog,
-): ReadyResponse {
+): ResponseToSend {
   const { records } = log.read(fromOffset, maxBytes, toOffset);
   const responses = body.responses.map((topic) => ({
     ...topic,
@@ -30,7 +28,7 @@ function withSnapshotChunk(
   { api, body }: ResponseToSend & { readonly api: 'fetchSnapshot' },
   { id, position, maxBytes }: SnapshotReadRequest,
   log: MetadataLog,
-): ReadyResponse {
+): ResponseToSend {
   const chunk = log.readSnapshot(id, position, maxBytes);
   const bytes = chunk === null ? { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND } : { unalignedRecords: chunk };
   const topics = body.topics.map((topic) => ({

@@ -20,6 +20,7 @@ import type {
   PreviousLeader,
   QuorumDescription,
   QuorumSettings,
+  QuorumVoter,
   RecordsToAppend,
 } from '@seatlog/metadata-quorum';
 import type { Clock, FileSystem, Network, Random, Timers } from '@seatlog/runtime';
@@ -29,7 +30,7 @@ import { RateLimitedLog } from '../network/rate-limited-log.ts';
 import { MetadataLoader } from './metadata-loader.ts';
 import { ActiveController, notController } from './active-controller.ts';
 import { MetadataLog } from './metadata-log.ts';
-import type { ControllerTerm, MetadataQuorum, QuorumLeader, QuorumVoter, TermListener } from './metadata-quorum.ts';
+import type { ControllerTerm, MetadataQuorum, QuorumLeader, TermListener } from './metadata-quorum.ts';
 import { QuorumConnections } from './quorum-connections.ts';
 import { QuorumDriver, type QuorumDriverOwner, type QuorumRequests } from './quorum-driver.ts';
 import { QuorumStateFile } from './quorum-state-file.ts';

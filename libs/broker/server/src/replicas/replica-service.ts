@@ -57,13 +57,7 @@ export interface PartitionBatch {
 /** A leadership change of a local replica. A higher epoch with the same leader is reported as `elected` again. */
 export type LeadershipChange =
   | {
-      readonly type: 'elected';
-      readonly topic: string;
-      readonly partition: number;
-      readonly leaderEpoch: number;
-    }
-  | {
-      readonly type: 'resigned';
+      readonly type: 'elected' | 'resigned';
       readonly topic: string;
       readonly partition: number;
       readonly leaderEpoch: number;
