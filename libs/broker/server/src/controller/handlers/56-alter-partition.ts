@@ -59,13 +59,8 @@ function members(
 }
 
 function byTopic(altered: readonly AlterPartitionResult[]): readonly AlteredTopic[] {
-  const topics = new Map<string, AlteredTopic['partitions'][number][]>();
-  for (const result of altered) {
-    const partitions = topics.get(result.topicId) ?? [];
-    topics.set(result.topicId, partitions);
-    partitions.push(partitionResult(result));
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
+  const topics = Map.groupBy(altered, ({ topicId }) => topicId);
+  return [...topics].map(([topicId, results]) => ({ topicId, partitions: results.map(partitionResult) }));
 }
 
 function partitionResult({ partitionIndex, errorCode, partition }: AlterPartitionResult) {
