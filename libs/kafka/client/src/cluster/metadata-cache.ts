@@ -96,6 +96,11 @@ export class MetadataCache {
     return this.#topics.get(topic)?.partitions[partition]?.leader ?? -1;
   }
 
+  /** Returns -1 if the partition or its epoch is unknown. */
+  leaderEpochOf(topic: string, partition: number): number {
+    return this.#topics.get(topic)?.partitions[partition]?.leaderEpoch ?? -1;
+  }
+
   nameOf(topicId: string): string | null {
     for (const topic of this.#topics.values()) if (topic.topicId === topicId) return topic.name;
     return null;

@@ -113,7 +113,7 @@ export class FetchChannel implements ReaderChannel {
     this.session.set(reader, this.#topicField === 'topic' ? topic : (topicId ?? ZERO_UUID), {
       partition,
       fetchOffset,
-      currentLeaderEpoch: this.#metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1,
+      currentLeaderEpoch: this.#metadata.leaderEpochOf(topic, partition),
       partitionMaxBytes: nextFetchBytes,
     });
   }

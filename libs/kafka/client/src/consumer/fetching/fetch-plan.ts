@@ -58,7 +58,7 @@ export function awaitsNewRecords(reader: PartitionReader): boolean {
  */
 export function needsValidation(reader: PartitionReader, metadata: MetadataCache): boolean {
   if (!reader.hasPosition || reader.isClosing || reader.fetchedEpoch < 0) return false;
-  const epoch = metadata.topic(reader.topic)?.partitions[reader.partition]?.leaderEpoch ?? -1;
+  const epoch = metadata.leaderEpochOf(reader.topic, reader.partition);
   return epoch > reader.fetchedEpoch && epoch > reader.validatedEpoch;
 }
 

@@ -27,7 +27,7 @@ export class OutOfRangeCheck {
   }
 
   add(reader: PartitionReader): void {
-    const epoch = this.#leaderEpochOf(reader);
+    const epoch = this.#cluster.metadata.leaderEpochOf(reader.topic, reader.partition);
     if (epoch < 0 || epoch >= reader.fetchedEpoch) return this.#listener.onOutOfRange(reader);
     reader.aheadOfLeaderSince = this.#cluster.settings.ports.clock.monotonic();
     this.#waiting.add(reader);
@@ -58,16 +58,11 @@ export class OutOfRangeCheck {
     // A seek has replaced the position in the meantime.
     if (reader.aheadOfLeaderSince === null) return;
     const { ports, requestTimeoutMs } = this.#cluster.settings;
-    if (this.#leaderEpochOf(reader) >= reader.fetchedEpoch) {
+    if (this.#cluster.metadata.leaderEpochOf(reader.topic, reader.partition) >= reader.fetchedEpoch) {
       reader.aheadOfLeaderSince = null;
       this.#listener.onLeaderFound();
     } else if (haveAllResponded || ports.clock.monotonic() - reader.aheadOfLeaderSince >= requestTimeoutMs) {
       this.#listener.onOutOfRange(reader);
     } else this.#waiting.add(reader);
-  }
-
-  /** Returns -1 if the epoch is unknown. */
-  #leaderEpochOf({ topic, partition }: PartitionReader): number {
-    return this.#cluster.metadata.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 }
