@@ -20,15 +20,12 @@ export interface PartitionMetadata {
   /** -1 if the broker does not report it. */
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
-  readonly isr: readonly number[];
-  readonly offlineReplicas: readonly number[];
 }
 
 export interface TopicMetadata {
   readonly name: string;
   /** null if the broker does not support topic ids. */
   readonly topicId: string | null;
-  readonly internal: boolean;
   /** Error code of the last response for this topic. Known partitions are kept if it is an error. */
   readonly errorCode: number;
   /** Indexed by partition. */
@@ -53,8 +50,6 @@ const NO_PARTITION: PartitionMetadata = {
   leader: -1,
   leaderEpoch: -1,
   replicas: [],
-  isr: [],
-  offlineReplicas: [],
 };
 
 export class MetadataCache {
@@ -172,14 +167,11 @@ export class MetadataCache {
               leader: partition.leaderId,
               leaderEpoch: partition.leaderEpoch,
               replicas: partition.replicaNodes,
-              isr: partition.isrNodes,
-              offlineReplicas: partition.offlineReplicas,
             };
     }
     this.#topics.set(name, {
       name,
       topicId,
-      internal: topic.isInternal,
       errorCode: topic.errorCode,
       partitions,
       available: partitionsWithLeader(partitions),
