@@ -44,26 +44,16 @@ export interface RebalanceMessage {
   readonly partitions: readonly TopicPartition[];
 }
 
-class Channel<Message extends object> {
-  readonly #channel;
-
-  constructor(name: string) {
-    this.#channel = channel(name);
-  }
-
-  get hasSubscribers(): boolean {
-    return this.#channel.hasSubscribers;
-  }
-
-  publish(message: Message): void {
-    if (this.#channel.hasSubscribers) this.#channel.publish(message);
-  }
+/** A channel of Node.js, with the type of its messages. */
+interface Channel<Message> {
+  readonly hasSubscribers: boolean;
+  publish(message: Message): void;
 }
 
-export const requestChannel = new Channel<RequestMessage>('seatlog:kafka:request');
-export const connectionChannel = new Channel<ConnectionMessage>('seatlog:kafka:connection');
-const retryChannel = new Channel<RetryMessage>('seatlog:kafka:retry');
-export const rebalanceChannel = new Channel<RebalanceMessage>('seatlog:kafka:rebalance');
+export const requestChannel: Channel<RequestMessage> = channel('seatlog:kafka:request');
+export const connectionChannel: Channel<ConnectionMessage> = channel('seatlog:kafka:connection');
+const retryChannel: Channel<RetryMessage> = channel('seatlog:kafka:retry');
+export const rebalanceChannel: Channel<RebalanceMessage> = channel('seatlog:kafka:rebalance');
 
 /** `place` is the partition that the operation concerns. */
 export function publishRetry(
