@@ -8,6 +8,7 @@ import type { TopicPartition, TopicPartitionOffset } from '../consumer/types.ts'
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import { timeLimitOf } from '../options.ts';
 import type { TimeLimit } from '../time-limit.ts';
+import { groupByTopic } from '../topic-lists.ts';
 import type { CommittedOffset, GroupDescription, GroupListing, NodeDescription, RequestOptions } from './types.ts';
 
 const CONTROL = 'control';
@@ -95,12 +96,7 @@ export async function deleteOffsets(
   options: RequestOptions,
 ): Promise<void> {
   const limit = timeLimitOf(cluster.settings, options);
-  const topics = [...new Set(partitions.map(({ topic }) => topic))].map((name) => ({
-    name,
-    partitions: partitions
-      .filter(({ topic }) => topic === name)
-      .map(({ partition }) => ({ partitionIndex: partition })),
-  }));
+  const topics = groupByTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
   await retryGroups(cluster, [groupId], limit, async (_, timeoutMs, connection): Promise<ItemOutcome<null>> => {
     const response = await connection.request(apis.offsetDelete, { groupId, topics }, { timeoutMs });
     const results = [response, ...response.topics.flatMap((topic) => topic.partitions)];

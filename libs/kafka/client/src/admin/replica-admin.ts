@@ -5,6 +5,7 @@ import { LATEST_TIMESTAMP } from '../cluster/offset-lookup.ts';
 import { partitionKey } from '../consumer/partition-sets.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../consumer/types.ts';
 import { timeLimitOf } from '../options.ts';
+import { groupByTopic } from '../topic-lists.ts';
 import type { FetchBatchesOptions, RequestOptions } from './types.ts';
 
 /** With this replica id, followers respond too, and the latest offset is the log end offset. */
@@ -20,13 +21,10 @@ export async function listLogEndOffsets(
   options: RequestOptions,
 ): Promise<TopicPartitionOffset[]> {
   const limit = timeLimitOf(cluster.settings, options);
-  const topics = Array.from(
-    Map.groupBy(partitions, ({ topic }) => topic),
-    ([name, list]) => ({
-      name,
-      partitions: list.map(({ partition }) => ({ partitionIndex: partition, timestamp: LATEST_TIMESTAMP })),
-    }),
-  );
+  const topics = groupByTopic(partitions, ({ partition }) => ({
+    partitionIndex: partition,
+    timestamp: LATEST_TIMESTAMP,
+  }));
   const results = await retryEach(cluster, [`broker ${brokerId}`], limit, String, async (_, timeoutMs) => {
     if (!cluster.metadata.brokers.has(brokerId)) await cluster.refresh(limit);
     const connection = await cluster.controlConnection(brokerId);

@@ -1,6 +1,7 @@
 /** Looks up offsets by timestamp at the partition leaders. */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { TimeLimit } from '../time-limit.ts';
+import { groupByTopic } from '../topic-lists.ts';
 import type { Cluster } from './cluster.ts';
 import { failure, outcomesOf, retryItems, type ItemOutcome } from './item-retries.ts';
 
@@ -54,13 +55,7 @@ async function queryLeader(
   const response = await connection.request(apis.listOffsets, (version) => ({
     replicaId: -1,
     ...(version >= 2 ? { isolationLevel: readCommitted ? 1 : 0 } : {}),
-    topics: Array.from(
-      Map.groupBy(queries, ({ topic }) => topic),
-      ([name, list]) => ({
-        name,
-        partitions: list.map(({ partition, timestamp }) => ({ partitionIndex: partition, timestamp })),
-      }),
-    ),
+    topics: groupByTopic(queries, ({ partition, timestamp }) => ({ partitionIndex: partition, timestamp })),
   }));
   const results = new Map(
     response.topics.flatMap(({ name, partitions }) =>

@@ -12,6 +12,7 @@ import { Coordinator } from '../consumer/group/coordinator.ts';
 import type { OffsetsTransaction } from '../consumer/group/group-offsets.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
+import { groupByTopic } from '../topic-lists.ts';
 import { producerClosed } from './delivery-errors.ts';
 import type { PartitionQueue, ProducerIdAndEpoch } from './partition-queue.ts';
 import type { ProducerSettings } from './producer-options.ts';
@@ -204,10 +205,7 @@ export class TransactionManager {
       v3AndBelowTransactionalId: this.transactionalId,
       v3AndBelowProducerId: this.#identity.producerId,
       v3AndBelowProducerEpoch: this.#identity.producerEpoch,
-      v3AndBelowTopics: Array.from(
-        Map.groupBy(queues, ({ topic }) => topic),
-        ([name, list]) => ({ name, partitions: list.map(({ partition }) => partition) }),
-      ),
+      v3AndBelowTopics: groupByTopic(queues, ({ partition }) => partition),
     };
     const api = apis.addPartitionsToTxn;
     const response = await connection.request(api, request, { cap: api.advertisedMaxVersion });

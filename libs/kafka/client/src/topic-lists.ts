@@ -1,0 +1,11 @@
+/** Requests list their partitions by topic. The topics are in the order of their first partitions. */
+import type { TopicPartition } from './consumer/types.ts';
+
+/** `toEntry` returns what the request contains for one partition. */
+export function groupByTopic<Partition extends TopicPartition, Entry>(
+  partitions: readonly Partition[],
+  toEntry: (partition: Partition) => Entry,
+): { name: string; partitions: Entry[] }[] {
+  const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
+  return Array.from(byTopic, ([name, list]) => ({ name, partitions: list.map(toEntry) }));
+}
