@@ -9,7 +9,7 @@ import {
   type ResponseOf,
 } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, retryItems } from '../cluster/item-retries.ts';
+import { failure, retryItems, retryOne } from '../cluster/item-retries.ts';
 import { rejectUnknownOptions, rejectUnknownValue, timeLimitOf } from '../options.ts';
 import type { AclBinding, AclFilter, NewAcl } from './security-types.ts';
 import type { RequestOptions } from './types.ts';
@@ -45,14 +45,14 @@ export async function describeAcls(
 ): Promise<AclBinding[]> {
   const body = encodeFilter(filter);
   const limit = timeLimitOf(cluster.settings, options);
-  const results = await retryEach(cluster, [filter], limit, nameOf, async (_, timeoutMs) => {
+  const described = await retryOne(cluster, nameOf(filter), limit, async (timeoutMs) => {
     const connection = await cluster.anyConnection();
     const { errorCode, errorMessage, resources } = await connection.request(apis.describeAcls, body, { timeoutMs });
     return errorCode === ErrorCode.NONE
       ? { result: resources }
       : failure(errorCode, 'ACLs cannot be described', errorMessage);
   });
-  return results.flat().flatMap((resource) => resource.acls.map((acl) => decode({ ...resource, ...acl })));
+  return described.flatMap((resource) => resource.acls.map((acl) => decode({ ...resource, ...acl })));
 }
 
 export async function deleteAcls(

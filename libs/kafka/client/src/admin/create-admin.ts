@@ -1,6 +1,6 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, type ItemOutcome } from '../cluster/item-retries.ts';
+import { failure, retryOne, type ItemOutcome } from '../cluster/item-retries.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, lookUpOffsets } from '../cluster/offset-lookup.ts';
 import type { TopicPartition } from '../consumer/types.ts';
 import { timeLimitOf } from '../options.ts';
@@ -85,8 +85,7 @@ async function listOffsets(
 
 async function describeCluster(cluster: Cluster, options: RequestOptions): Promise<ClusterDescription> {
   const limit = timeLimitOf(cluster.settings, options);
-  const nameOf = (item: string): string => item;
-  const describe = async (_: string, timeoutMs: number): Promise<ItemOutcome<ClusterDescription>> => {
+  return retryOne(cluster, 'the cluster', limit, async (timeoutMs): Promise<ItemOutcome<ClusterDescription>> => {
     const connection = await cluster.anyConnection();
     if (connection.versions.choose(apis.describeCluster) === null) {
       await cluster.refresh(limit);
@@ -101,7 +100,5 @@ async function describeCluster(cluster: Cluster, options: RequestOptions): Promi
     const brokers = response.brokers.map(({ brokerId, host, port, rack }) => ({ id: brokerId, host, port, rack }));
     const controller = brokers.find(({ id }) => id === response.controllerId) ?? null;
     return { result: { clusterId: response.clusterId, controller, brokers } };
-  };
-  const [description] = await retryEach(cluster, ['the cluster'], limit, nameOf, describe);
-  return description as ClusterDescription;
+  });
 }

@@ -1,6 +1,6 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach } from '../cluster/item-retries.ts';
+import { failure, retryOne } from '../cluster/item-retries.ts';
 import { invalidOption, rejectUnknownOptions, timeLimitOf } from '../options.ts';
 import type { FeatureDescription, FeatureUpdate } from './feature-types.ts';
 import type { RequestOptions } from './types.ts';
@@ -18,7 +18,7 @@ const SOFTWARE = { clientSoftwareName: 'seatlog-admin', clientSoftwareVersion: '
 /** Sends ApiVersions again, because a connection only knows the levels of the time when it was opened. */
 export async function describeFeatures(cluster: Cluster, options: RequestOptions): Promise<FeatureDescription[]> {
   const limit = timeLimitOf(cluster.settings, options);
-  const results = await retryEach(cluster, ['the features'], limit, String, async (_, timeoutMs) => {
+  const features = await retryOne(cluster, 'the features', limit, async (timeoutMs) => {
     const connection = await cluster.anyConnection();
     const response = await connection.request(apis.apiVersions, SOFTWARE, { timeoutMs });
     if (response.errorCode !== ErrorCode.NONE) return failure(response.errorCode, 'the features cannot be described');
@@ -31,7 +31,7 @@ export async function describeFeatures(cluster: Cluster, options: RequestOptions
     }));
     return { result };
   });
-  return results.flat().sort((a, b) => (a.name < b.name ? -1 : 1));
+  return features.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 export async function updateFeatures(
@@ -42,7 +42,7 @@ export async function updateFeatures(
   const limit = timeLimitOf(cluster.settings, options, ['validateOnly']);
   const request = { featureUpdates: updates.map(wireUpdate), validateOnly: options.validateOnly ?? false };
   if (updates.length === 0) return;
-  await retryEach(cluster, ['the features'], limit, String, async (_, timeoutMs) => {
+  await retryOne(cluster, 'the features', limit, async (timeoutMs) => {
     const connection = await cluster.anyConnection();
     const response = await connection.request(apis.updateFeatures, { ...request, timeoutMs }, { timeoutMs });
     const failed = [response, ...response.results].find(({ errorCode }) => errorCode !== ErrorCode.NONE);

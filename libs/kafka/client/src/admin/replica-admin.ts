@@ -1,6 +1,6 @@
 import { apis, batchesIn, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach } from '../cluster/item-retries.ts';
+import { failure, retryOne } from '../cluster/item-retries.ts';
 import { LATEST_TIMESTAMP } from '../cluster/offset-lookup.ts';
 import { partitionKey } from '../consumer/partition-sets.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../consumer/types.ts';
@@ -25,7 +25,7 @@ export async function listLogEndOffsets(
     partitionIndex: partition,
     timestamp: LATEST_TIMESTAMP,
   }));
-  const results = await retryEach(cluster, [`broker ${brokerId}`], limit, String, async (_, timeoutMs) => {
+  const results = await retryOne(cluster, `broker ${brokerId}`, limit, async (timeoutMs) => {
     if (!cluster.metadata.brokers.has(brokerId)) await cluster.refresh(limit);
     const connection = await cluster.controlConnection(brokerId);
     const response = await connection.request(
@@ -35,13 +35,11 @@ export async function listLogEndOffsets(
     );
     return { result: response.topics };
   });
-  return results
-    .flat()
-    .flatMap(({ name, partitions: listed }) =>
-      listed
-        .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-        .map(({ partitionIndex, offset }) => ({ topic: name, partition: partitionIndex, offset })),
-    );
+  return results.flatMap(({ name, partitions: listed }) =>
+    listed
+      .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+      .map(({ partitionIndex, offset }) => ({ topic: name, partition: partitionIndex, offset })),
+  );
 }
 
 export async function fetchBatches(
@@ -51,28 +49,22 @@ export async function fetchBatches(
 ): Promise<Uint8Array[]> {
   const limit = timeLimitOf(cluster.settings, options, ['maxBytes']);
   const { maxBytes = DEFAULT_MAX_BYTES } = options;
-  const results = await retryEach(
-    cluster,
-    [from],
-    limit,
-    partitionKey,
-    async ({ topic, partition, offset }, timeoutMs) => {
-      const summary = `offset ${offset} of ${topic}-${partition} cannot be fetched`;
-      await cluster.awaitTopics([topic], limit);
-      const leader = cluster.metadata.leaderOf(topic, partition);
-      if (leader < 0) return failure(ErrorCode.LEADER_NOT_AVAILABLE, summary);
-      const connection = await cluster.controlConnection(leader);
-      const topics = [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }] }];
-      const response = await connection.request(
-        apis.fetch,
-        { maxWaitMs: 0, minBytes: 0, topics },
-        { timeoutMs, cap: FETCH_VERSION },
-      );
-      const result = response.responses[0]?.partitions[0];
-      if (result === undefined) return undefined;
-      if (result.errorCode !== ErrorCode.NONE) return failure(result.errorCode, summary);
-      return { result: [...batchesIn(new Uint8Array(result.records ?? []))] };
-    },
-  );
-  return results.flat();
+  const { topic, partition, offset } = from;
+  return retryOne(cluster, partitionKey(from), limit, async (timeoutMs) => {
+    const summary = `offset ${offset} of ${topic}-${partition} cannot be fetched`;
+    await cluster.awaitTopics([topic], limit);
+    const leader = cluster.metadata.leaderOf(topic, partition);
+    if (leader < 0) return failure(ErrorCode.LEADER_NOT_AVAILABLE, summary);
+    const connection = await cluster.controlConnection(leader);
+    const topics = [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }] }];
+    const response = await connection.request(
+      apis.fetch,
+      { maxWaitMs: 0, minBytes: 0, topics },
+      { timeoutMs, cap: FETCH_VERSION },
+    );
+    const result = response.responses[0]?.partitions[0];
+    if (result === undefined) return undefined;
+    if (result.errorCode !== ErrorCode.NONE) return failure(result.errorCode, summary);
+    return { result: [...batchesIn(new Uint8Array(result.records ?? []))] };
+  });
 }

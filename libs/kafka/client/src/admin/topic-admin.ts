@@ -1,6 +1,6 @@
 import { apis, ErrorCode, ZERO_UUID, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, retryItems, type ItemOutcome } from '../cluster/item-retries.ts';
+import { failure, retryEach, retryItems, retryOne, type ItemOutcome } from '../cluster/item-retries.ts';
 import { KafkaClientError } from '../errors.ts';
 import { partitionKey } from '../consumer/partition-sets.ts';
 import type { TopicPartitionOffset } from '../consumer/types.ts';
@@ -110,13 +110,12 @@ export async function deleteTopics(cluster: Cluster, names: readonly string[], o
 
 export async function listTopics(cluster: Cluster, options: RequestOptions): Promise<TopicListing[]> {
   const limit = timeLimitOf(cluster.settings, options);
-  const nameOf = (item: string): string => item;
-  const [topics] = await retryEach(cluster, ['topics'], limit, nameOf, async (_, timeoutMs) => {
+  const topics = await retryOne(cluster, 'topics', limit, async (timeoutMs) => {
     const connection = await cluster.anyConnection();
     const response = await connection.request(apis.metadata, { topics: null }, { timeoutMs });
     return { result: response.topics };
   });
-  return (topics ?? [])
+  return topics
     .map((topic) => ({
       name: topic.name ?? '',
       topicId: topic.topicId === ZERO_UUID ? null : topic.topicId,

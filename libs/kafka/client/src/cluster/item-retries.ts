@@ -62,6 +62,17 @@ export function retryEach<Item, Result>(
   });
 }
 
+/** Like `retryEach`, for an operation with a single item. */
+export async function retryOne<Result>(
+  cluster: Cluster,
+  name: string,
+  limit: TimeLimit,
+  attempt: (timeoutMs: number) => Promise<ItemOutcome<Result>>,
+): Promise<Result> {
+  const [result] = await retryEach(cluster, [name], limit, String, (_, timeoutMs) => attempt(timeoutMs));
+  return result as Result;
+}
+
 /** Returns the failure of an item for which the broker returned an error code. */
 export function failure(
   errorCode: number,
