@@ -9,7 +9,7 @@ import {
   type ResponseOf,
 } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryItems, retryOne } from '../cluster/item-retries.ts';
+import { failure, retryItems, retryOne, toOutcome } from '../cluster/item-retries.ts';
 import { rejectUnknownOptions, rejectUnknownValue, timeLimitOf } from '../options.ts';
 import type { AclBinding, AclFilter, NewAcl } from './security-types.ts';
 import type { RequestOptions } from './types.ts';
@@ -32,9 +32,7 @@ export async function createAcls(cluster: Cluster, acls: readonly NewAcl[], opti
     const creations = pending.map(encodeCreation);
     const connection = await cluster.anyConnection();
     const { results } = await connection.request(apis.createAcls, { creations }, { timeoutMs });
-    return results.map(({ errorCode, errorMessage }) =>
-      errorCode === ErrorCode.NONE ? { result: null } : failure(errorCode, 'the ACL was not created', errorMessage),
-    );
+    return results.map((result) => toOutcome(result, 'the ACL was not created'));
   });
 }
 
@@ -45,14 +43,12 @@ export async function describeAcls(
 ): Promise<AclBinding[]> {
   const body = encodeFilter(filter);
   const limit = timeLimitOf(cluster.settings, options);
-  const described = await retryOne(cluster, nameOf(filter), limit, async (timeoutMs) => {
+  const { resources } = await retryOne(cluster, nameOf(filter), limit, async (timeoutMs) => {
     const connection = await cluster.anyConnection();
-    const { errorCode, errorMessage, resources } = await connection.request(apis.describeAcls, body, { timeoutMs });
-    return errorCode === ErrorCode.NONE
-      ? { result: resources }
-      : failure(errorCode, 'ACLs cannot be described', errorMessage);
+    const response = await connection.request(apis.describeAcls, body, { timeoutMs });
+    return toOutcome(response, 'ACLs cannot be described');
   });
-  return described.flatMap((resource) => resource.acls.map((acl) => decode({ ...resource, ...acl })));
+  return resources.flatMap((resource) => resource.acls.map((acl) => decode({ ...resource, ...acl })));
 }
 
 export async function deleteAcls(

@@ -1,6 +1,6 @@
 import { apis, ErrorCode, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, type ItemOutcome } from '../cluster/item-retries.ts';
+import { failure, retryEach, toOutcome, type ItemOutcome } from '../cluster/item-retries.ts';
 import type { BrokerConnection } from '../network/broker-connection.ts';
 import { rejectUnknownOptions, timeLimitOf } from '../options.ts';
 import type { TimeLimit } from '../time-limit.ts';
@@ -68,37 +68,28 @@ export async function alterConfigs(
 ): Promise<void> {
   const limit = timeLimitOf(cluster.settings, options, ['validateOnly']);
   const nameOfItem = ({ resource }: ConfigAlteration): string => nameOf(resource);
-  await retryEach(
-    cluster,
-    alterations,
-    limit,
-    nameOfItem,
-    async (alteration, timeoutMs): Promise<ItemOutcome<null>> => {
-      const { resource } = alteration;
-      const connection =
-        resource.type === 'broker'
-          ? await connectionFor(cluster, resource, limit)
-          : await cluster.controllerConnection(limit);
-      const response = await connection.request(
-        apis.incrementalAlterConfigs,
-        {
-          resources: [
-            {
-              resourceType: RESOURCE_TYPES[resource.type],
-              resourceName: resource.name,
-              configs: configOperations(alteration),
-            },
-          ],
-          validateOnly: options.validateOnly === true,
-        },
-        { timeoutMs },
-      );
-      const result = response.responses[0];
-      if (result === undefined) return undefined;
-      if (result.errorCode === ErrorCode.NONE) return { result: null };
-      return failure(result.errorCode, `${nameOf(resource)} was not altered`, result.errorMessage);
-    },
-  );
+  await retryEach(cluster, alterations, limit, nameOfItem, async (alteration, timeoutMs) => {
+    const { resource } = alteration;
+    const connection =
+      resource.type === 'broker'
+        ? await connectionFor(cluster, resource, limit)
+        : await cluster.controllerConnection(limit);
+    const response = await connection.request(
+      apis.incrementalAlterConfigs,
+      {
+        resources: [
+          {
+            resourceType: RESOURCE_TYPES[resource.type],
+            resourceName: resource.name,
+            configs: configOperations(alteration),
+          },
+        ],
+        validateOnly: options.validateOnly === true,
+      },
+      { timeoutMs },
+    );
+    return toOutcome(response.responses[0], `${nameOf(resource)} was not altered`);
+  });
 }
 
 function configOperations(alteration: ConfigAlteration) {

@@ -1,6 +1,6 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryOne } from '../cluster/item-retries.ts';
+import { failure, retryOne, toOutcome } from '../cluster/item-retries.ts';
 import { invalidOption, rejectUnknownOptions, timeLimitOf } from '../options.ts';
 import type { FeatureDescription, FeatureUpdate } from './feature-types.ts';
 import type { RequestOptions } from './types.ts';
@@ -46,8 +46,7 @@ export async function updateFeatures(
     const connection = await cluster.anyConnection();
     const response = await connection.request(apis.updateFeatures, { ...request, timeoutMs }, { timeoutMs });
     const failed = [response, ...response.results].find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    if (failed === undefined) return { result: null };
-    return failure(failed.errorCode, 'the features were not updated', failed.errorMessage);
+    return toOutcome(failed ?? response, 'the features were not updated');
   });
 }
 

@@ -1,6 +1,6 @@
 import { apis, CONSUMER_PROTOCOL_TYPE, ErrorCode, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, type ItemOutcome } from '../cluster/item-retries.ts';
+import { failure, retryEach, toOutcome, type ItemOutcome } from '../cluster/item-retries.ts';
 import { Coordinator } from '../consumer/group/coordinator.ts';
 import { GroupOffsets } from '../consumer/group/group-offsets.ts';
 import { decodePartitions } from '../consumer/group/group-requests.ts';
@@ -79,13 +79,9 @@ export async function deleteGroups(
   options: RequestOptions,
 ): Promise<void> {
   const limit = timeLimitOf(cluster.settings, options);
-  await retryGroups(cluster, groupIds, limit, async (groupId, timeoutMs, connection): Promise<ItemOutcome<null>> => {
+  await retryGroups(cluster, groupIds, limit, async (groupId, timeoutMs, connection) => {
     const response = await connection.request(apis.deleteGroups, { groupsNames: [groupId] }, { timeoutMs });
-    const result = response.results[0];
-    if (result === undefined) return undefined;
-    return result.errorCode === ErrorCode.NONE
-      ? { result: null }
-      : failure(result.errorCode, `group ${groupId} was not deleted`);
+    return toOutcome(response.results[0], `group ${groupId} was not deleted`);
   });
 }
 
@@ -97,13 +93,11 @@ export async function deleteOffsets(
 ): Promise<void> {
   const limit = timeLimitOf(cluster.settings, options);
   const topics = groupByTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
-  await retryGroups(cluster, [groupId], limit, async (_, timeoutMs, connection): Promise<ItemOutcome<null>> => {
+  await retryGroups(cluster, [groupId], limit, async (_, timeoutMs, connection) => {
     const response = await connection.request(apis.offsetDelete, { groupId, topics }, { timeoutMs });
     const results = [response, ...response.topics.flatMap((topic) => topic.partitions)];
     const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    return failed === undefined
-      ? { result: null }
-      : failure(failed.errorCode, `not all offsets of group ${groupId} were deleted`);
+    return toOutcome(failed ?? response, `not all offsets of group ${groupId} were deleted`);
   });
 }
 

@@ -1,6 +1,6 @@
 import { apis, ErrorCode, MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, ScramMechanism } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach } from '../cluster/item-retries.ts';
+import { failure, retryEach, toOutcome } from '../cluster/item-retries.ts';
 import { secureRandomText } from '../node-ports.ts';
 import { invalidOption, rejectUnknownOptions, timeLimitOf } from '../options.ts';
 import type { ScramMechanismName } from '../security/types.ts';
@@ -19,9 +19,7 @@ export async function alterUserScramCredentials(
     const body = await alterationRequest(alteration);
     const connection = await cluster.anyConnection();
     const [result] = (await connection.request(apis.alterUserScramCredentials, body, { timeoutMs })).results;
-    if (result === undefined) return undefined;
-    if (result.errorCode === ErrorCode.NONE) return { result: null };
-    return failure(result.errorCode, `the credential of ${alteration.user} was not altered`, result.errorMessage);
+    return toOutcome(result, `the credential of ${alteration.user} was not altered`);
   });
 }
 

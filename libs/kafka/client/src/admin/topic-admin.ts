@@ -1,6 +1,6 @@
 import { apis, ErrorCode, ZERO_UUID, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { failure, retryEach, retryItems, retryOne, type ItemOutcome } from '../cluster/item-retries.ts';
+import { failure, retryEach, retryItems, retryOne, toOutcome, type ItemOutcome } from '../cluster/item-retries.ts';
 import { KafkaClientError } from '../errors.ts';
 import { partitionKey } from '../consumer/partition-sets.ts';
 import type { TopicPartitionOffset } from '../consumer/types.ts';
@@ -218,11 +218,9 @@ export async function createPartitions(
         },
         { timeoutMs },
       );
-      return pending.map(([name]): ItemOutcome<null> => {
+      return pending.map(([name]) => {
         const result = response.results.find((topic) => topic.name === name);
-        if (result === undefined) return undefined;
-        if (result.errorCode === ErrorCode.NONE) return { result: null };
-        return failure(result.errorCode, `cannot add partitions to topic ${name}`, result.errorMessage);
+        return toOutcome(result, `cannot add partitions to topic ${name}`);
       });
     },
   );

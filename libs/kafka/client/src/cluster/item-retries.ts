@@ -2,6 +2,7 @@
  * Runs an operation on a list of items, each with its own result. Items with a transient failure are retried until the
  * deadline. If any item fails, one `AdminError` reports all failed items.
  */
+import { ErrorCode } from '@seatlog/kafka-protocol';
 import { backOff } from '../backoff.ts';
 import { brokerError } from '../broker-error.ts';
 import { AdminError, KafkaClientError, type FailedItem } from '../errors.ts';
@@ -80,6 +81,15 @@ export function failure(
   message?: string | null,
 ): { readonly error: KafkaClientError } {
   return { error: brokerError(errorCode, { summary, message }) };
+}
+
+/** Returns the outcome for an item's part of a response: the part itself, or a failure if it has an error code. */
+export function toOutcome<Result extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
+  result: Result | undefined,
+  summary: string,
+): ItemOutcome<Result> {
+  if (result === undefined) return undefined;
+  return result.errorCode === ErrorCode.NONE ? { result } : failure(result.errorCode, summary, result.errorMessage);
 }
 
 /** An attempt that throws counts as a failure of each of its items. */

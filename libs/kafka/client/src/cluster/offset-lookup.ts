@@ -3,7 +3,7 @@ import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import type { TimeLimit } from '../time-limit.ts';
 import { groupByTopic } from '../topic-lists.ts';
 import type { Cluster } from './cluster.ts';
-import { failure, outcomesOf, retryItems, type ItemOutcome } from './item-retries.ts';
+import { failure, outcomesOf, retryItems, toOutcome, type ItemOutcome } from './item-retries.ts';
 
 export const LATEST_TIMESTAMP = -1;
 export const EARLIEST_TIMESTAMP = -2;
@@ -64,7 +64,6 @@ async function queryLeader(
   );
   return queries.map(({ topic, partition }) => {
     const result = results.get(`${topic}-${partition}`);
-    if (result === undefined || result.errorCode === ErrorCode.NONE) return result && { result };
-    return failure(result.errorCode, `${summary} in ${topic}-${partition}`);
+    return toOutcome(result, `${summary} in ${topic}-${partition}`);
   });
 }
