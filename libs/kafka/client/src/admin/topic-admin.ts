@@ -1,6 +1,7 @@
 import { apis, ErrorCode, ZERO_UUID, type ResponseOf } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { failure, retryEach, retryItems, retryOne, toOutcome, type ItemOutcome } from '../cluster/item-retries.ts';
+import { requestTopics } from '../cluster/metadata-refresher.ts';
 import { KafkaClientError } from '../errors.ts';
 import { partitionKey } from '../consumer/partition-sets.ts';
 import type { TopicPartitionOffset } from '../consumer/types.ts';
@@ -140,7 +141,9 @@ export async function describeTopics(
       const connection = await cluster.anyConnection();
       const isPaged =
         options.includeEligibleLeaders && connection.versions.choose(apis.describeTopicPartitions) !== null;
-      const topics = await (isPaged ? requestTopicPages : requestMetadata)(connection, pending, timeoutMs);
+      const topics = isPaged
+        ? await requestTopicPages(connection, pending, timeoutMs)
+        : (await requestTopics(connection, pending, false, timeoutMs)).topics;
       return pending.map((name): ItemOutcome<TopicDescription> => {
         const result = topics.find((topic) => topic.name === name);
         if (result === undefined) return undefined;
@@ -149,12 +152,6 @@ export async function describeTopics(
       });
     },
   );
-}
-
-async function requestMetadata(connection: BrokerConnection, names: readonly string[], timeoutMs: number) {
-  const topics = names.map((name) => ({ name }));
-  const body = (version: number) => ({ topics, ...(version >= 4 ? { allowAutoTopicCreation: false } : {}) });
-  return (await connection.request(apis.metadata, body, { timeoutMs })).topics;
 }
 
 /** A page of DescribeTopicPartitions can end in the middle of a topic. */

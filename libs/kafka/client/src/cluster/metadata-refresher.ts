@@ -162,11 +162,12 @@ export function requestTopics(
   connection: BrokerConnection,
   names: readonly string[],
   allowAutoTopicCreation: boolean,
+  timeoutMs: number = ATTEMPT_TIMEOUT_MS,
 ): Promise<MetadataResponse> {
   const topics = names.map((name) => ({ name }));
   return connection.request(
     apis.metadata,
     (version) => ({ topics, ...(version >= 4 ? { allowAutoTopicCreation } : {}) }),
-    { timeoutMs: ATTEMPT_TIMEOUT_MS },
+    { timeoutMs },
   );
 }
