@@ -3,6 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { print, redisProgram } from '@seatlog/local-stack';
+import { errorMessage } from '@seatlog/runtime';
 import { findChromium } from '@seatlog/test-services/chromium';
 import { isLongRun, testPart } from '../tests/long-run.ts';
 import { recordFailure } from './closing-line-reporter.ts';
@@ -22,9 +23,7 @@ const pack = { name: 'pack', run: () => capture(process.execPath, ['scripts/pack
 const bundle = { name: 'bundle', run: () => capture(process.execPath, ['scripts/packaging/seatlog-package.ts']) };
 const built = runSteps(isQuick ? [build] : [build, pack]);
 // Many tests start a Redis of their own, whatever TEST_SERVICES says. Without one, each would fail minutes later.
-const redis = await redisProgram(print).catch((error: unknown) =>
-  print(error instanceof Error ? error.message : String(error)),
-);
+const redis = await redisProgram(print).catch((error: unknown) => print(errorMessage(error)));
 if (redis) print(`Redis: ${redis.origin}`);
 const checks = redis && !isRest ? capture(process.execPath, ['scripts/background-checks.ts']) : undefined;
 if (!(await built) || !redis || !(await runSteps([bundle]))) {

@@ -1,3 +1,5 @@
+import { errorMessage } from '@seatlog/runtime';
+
 /**
  * Error codes of the client itself. `KafkaClientError.code` is one of these, or the name of a broker error in Kafka's
  * protocol documentation, such as `NOT_LEADER_OR_FOLLOWER`. Codes are stable.
@@ -75,8 +77,7 @@ export class KafkaClientError extends Error {
  */
 export function asClientError(cause: unknown, outcome?: WriteOutcome): KafkaClientError {
   if (!(cause instanceof KafkaClientError)) {
-    const message = cause instanceof Error ? cause.message : String(cause);
-    return new KafkaClientError('INVALID_ARGUMENT', message, {
+    return new KafkaClientError('INVALID_ARGUMENT', errorMessage(cause), {
       retriable: false,
       hint: 'check the arguments of the call; see `cause`',
       outcome,

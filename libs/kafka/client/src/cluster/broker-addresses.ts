@@ -1,5 +1,5 @@
 import { InputError, parseAddresses } from '@seatlog/runtime/text';
-import { KafkaClientError } from '../errors.ts';
+import { invalidOption } from '../options.ts';
 
 export interface BrokerAddress {
   readonly host: string;
@@ -13,9 +13,6 @@ export function parseBrokerAddresses(brokers: string | readonly string[]): reado
     return parseAddresses(typeof brokers === 'string' ? brokers : brokers.join(','), DEFAULT_PORT);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw new KafkaClientError('INVALID_CONFIGURATION', `brokers: ${error.problem}`, {
-      retriable: false,
-      hint: error.hint,
-    });
+    throw invalidOption('brokers', error.problem, error.hint);
   }
 }

@@ -36,10 +36,7 @@ export function isTransientCommitError(error: unknown): boolean {
 }
 
 export function missingGroupId(): KafkaClientError {
-  return new KafkaClientError('INVALID_ARGUMENT', 'committing offsets requires a consumer group', {
-    retriable: false,
-    hint: 'set groupId on the consumer',
-  });
+  return invalidArgument('committing offsets requires a consumer group', 'set groupId on the consumer');
 }
 
 export function notSubscribed(topics: readonly string[]): KafkaClientError {

@@ -1,4 +1,5 @@
 import { ErrorCode, SaslError } from '@seatlog/kafka-protocol';
+import { errorMessage } from '@seatlog/runtime';
 import { KafkaClientError } from '../errors.ts';
 
 interface Address {
@@ -108,10 +109,9 @@ export function requestTimedOut(address: Address, api: string, afterMs: number):
 }
 
 export function malformedResponse(address: Address, cause: unknown): KafkaClientError {
-  const reason = cause instanceof Error ? cause.message : String(cause);
   return new KafkaClientError(
     'MALFORMED_RESPONSE',
-    `malformed response from ${address.host}:${address.port}: ${reason}`,
+    `malformed response from ${address.host}:${address.port}: ${errorMessage(cause)}`,
     {
       retriable: true,
       hint: 'check that the address is a Kafka listener without TLS',

@@ -1,4 +1,5 @@
 import type { RecordHeaderInput } from '@seatlog/kafka-protocol';
+import { errorMessage } from '@seatlog/runtime';
 import { KafkaClientError } from '../errors.ts';
 import type { AnyTopic, RawInput } from '../topics/topic.ts';
 import type { Bytes } from './record-accumulator.ts';
@@ -64,7 +65,7 @@ function encodeWithCodec(topic: AnyTopic, part: 'key' | 'value', input: unknown)
     // The types of `send()` guarantee the codec's input type.
     return rawBytes((topic[part] as { encode(value: unknown): unknown }).encode(input), `encoded ${part}`);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new KafkaClientError('ENCODE_FAILED', `the ${part} for ${topic.name} cannot be encoded: ${reason}`, {
       retriable: false,
       hint: 'send a value that matches the declaration of the topic',

@@ -20,6 +20,7 @@ import {
   ProtocolError,
   RecordCursor,
 } from '@seatlog/kafka-protocol';
+import { errorMessage } from '@seatlog/runtime';
 import { KafkaClientError } from '../../errors.ts';
 import { FetchedRecord, type RecordSource } from './consumed-record.ts';
 
@@ -268,7 +269,7 @@ export class FetchedBlock {
 
   #corrupt(offset: number, cause: unknown): KafkaClientError {
     const { topic, partition } = this.#source;
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = errorMessage(cause);
     if (cause instanceof ProtocolError && cause.code === 'UNKNOWN_COMPRESSION') {
       return new KafkaClientError('UNSUPPORTED_COMPRESSION_TYPE', `${topic}-${partition} at ${offset}: ${detail}`, {
         retriable: false,
