@@ -2,15 +2,9 @@
 import type { Delivery } from './deliveries.ts';
 
 export class FlushLatch {
-  readonly resolved: Promise<void>;
+  readonly #settled = Promise.withResolvers<void>();
+  readonly resolved: Promise<void> = this.#settled.promise;
   #pendingRecords = 0;
-  #resolve: () => void = () => undefined;
-
-  constructor() {
-    this.resolved = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
-  }
 
   /** Returns a delivery for all records of a batch. */
   watch(recordCount: number): Delivery {
@@ -20,13 +14,13 @@ export class FlushLatch {
 
   /** Resolves immediately if there are no records. */
   arm(): void {
-    if (this.#pendingRecords === 0) this.#resolve();
+    if (this.#pendingRecords === 0) this.#settled.resolve();
   }
 
   #delivery(batchIndex: number, count: number): Delivery {
     const settle = (): void => {
       this.#pendingRecords -= count;
-      if (this.#pendingRecords === 0) this.#resolve();
+      if (this.#pendingRecords === 0) this.#settled.resolve();
     };
     return {
       batchIndex,
