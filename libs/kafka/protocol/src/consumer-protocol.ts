@@ -3,8 +3,8 @@
  * then the body. Unknown newer versions are read as the highest known one, because later versions only append fields.
  */
 import { ByteReader } from './byte-reader.ts';
-import { ByteWriter } from './byte-writer.ts';
 import { ProtocolError } from './protocol-error.ts';
+import { valueWithVersion } from './schema/coordinator-record.ts';
 import { array, bytes, int32, string } from './schema/field.ts';
 import { defineRecord, type RecordInput, type RecordOf, type RecordSchema } from './schema/record-schema.ts';
 
@@ -38,7 +38,7 @@ export function encodeSubscription(
   subscription: RecordInput<typeof consumerSubscription>,
   version: number = consumerSubscription.maxVersion,
 ): Uint8Array {
-  return encodeVersioned(consumerSubscription, subscription, version);
+  return valueWithVersion(version, consumerSubscription, subscription);
 }
 
 export function decodeSubscription(blob: Uint8Array): ConsumerSubscription {
@@ -49,20 +49,13 @@ export function encodeAssignment(
   assignment: RecordInput<typeof consumerAssignment>,
   version: number = consumerAssignment.maxVersion,
 ): Uint8Array {
-  return encodeVersioned(consumerAssignment, assignment, version);
+  return valueWithVersion(version, consumerAssignment, assignment);
 }
 
 /** Empty bytes mean no partitions: SyncGroup returns them to a member that has no assignment from the leader. */
 export function decodeAssignment(blob: Uint8Array): ConsumerAssignment {
   if (blob.length === 0) return { assignedPartitions: [], userData: null };
   return decodeVersioned(consumerAssignment, blob);
-}
-
-function encodeVersioned<Output, Input>(schema: RecordSchema<Output, Input>, body: Input, version: number): Uint8Array {
-  const writer = new ByteWriter();
-  writer.int16(version);
-  schema.write(writer, body, version);
-  return writer.toBytes();
 }
 
 function decodeVersioned<Output, Input>(schema: RecordSchema<Output, Input>, blob: Uint8Array): Output {

@@ -1,6 +1,7 @@
 import { ByteReader } from '../byte-reader.ts';
 import { ByteWriter } from '../byte-writer.ts';
 import { ProtocolError } from '../protocol-error.ts';
+import { valueWithVersion } from '../schema/coordinator-record.ts';
 import { array, int16, int32, uuid } from '../schema/field.ts';
 import { defineRecord } from '../schema/record-schema.ts';
 import { batchMaxTimestamp, batchProducerEpoch, batchProducerId } from './batch-header.ts';
@@ -52,13 +53,6 @@ export function decodeControlRecordType(key: Uint8Array): number {
   return reader.int16();
 }
 
-function encodeEndTransactionMarker(coordinatorEpoch: number): Uint8Array {
-  const writer = new ByteWriter(6);
-  writer.int16(MARKER_VERSION);
-  endTransactionMarker.write(writer, { coordinatorEpoch }, MARKER_VERSION);
-  return writer.toBytes();
-}
-
 export function decodeEndTransactionMarker(value: Uint8Array): { coordinatorEpoch: number } {
   const reader = new ByteReader(value);
   reader.int16();
@@ -78,7 +72,7 @@ export function encodeTransactionMarkerBatch(marker: TransactionMarker): Uint8Ar
   writer.append(
     marker.timestamp,
     encodeControlRecordKey(ControlRecordType[marker.outcome]),
-    encodeEndTransactionMarker(marker.coordinatorEpoch),
+    valueWithVersion(MARKER_VERSION, endTransactionMarker, { coordinatorEpoch: marker.coordinatorEpoch }),
   );
   return writer.build({
     producerId: marker.producerId,
