@@ -7,13 +7,12 @@ import {
   batchCompression,
   batchHasDeleteHorizon,
   COMPRESSION_CODEC_MASK,
-  computeBatchCrc,
-  CRC_OFFSET,
   DELETE_HORIZON_FLAG_MASK,
   LENGTH_OFFSET,
   LOG_OVERHEAD,
   RECORD_BATCH_OVERHEAD,
   RECORDS_COUNT_OFFSET,
+  updateBatchCrc,
   writeInt16,
   writeInt32,
   writeInt64,
@@ -44,7 +43,7 @@ export function filterBatch(batch: Uint8Array, offsets: readonly number[], delet
   writeInt16(filtered, ATTRIBUTES_OFFSET, attributes);
   writeInt64(filtered, BASE_TIMESTAMP_OFFSET, baseTimestamp);
   writeInt32(filtered, RECORDS_COUNT_OFFSET, offsets.length);
-  writeInt32(filtered, CRC_OFFSET, computeBatchCrc(filtered));
+  updateBatchCrc(filtered);
   return filtered;
 }
 

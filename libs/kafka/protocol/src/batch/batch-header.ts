@@ -44,7 +44,7 @@ function readInt16(bytes: Uint8Array, at: number): number {
   return (((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16)) >> 16;
 }
 
-function readInt32(bytes: Uint8Array, at: number): number {
+export function readInt32(bytes: Uint8Array, at: number): number {
   return (
     ((bytes[at] as number) << 24) |
     ((bytes[at + 1] as number) << 16) |

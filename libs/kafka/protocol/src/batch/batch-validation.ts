@@ -26,6 +26,7 @@ import {
   CURRENT_MAGIC_VALUE,
   MAX_TIMESTAMP_OFFSET,
   PRODUCER_ID_OFFSET,
+  readInt32,
   RECORD_BATCH_OVERHEAD,
 } from './batch-header.ts';
 import { isBatchCrcValid } from './batch-scan.ts';
@@ -241,16 +242,8 @@ function validateRecords(bytes: Uint8Array, rules: BatchRules): BatchProblem | n
 }
 
 function isSafeInt64(bytes: Uint8Array, at: number): boolean {
-  const high =
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number);
+  const high = readInt32(bytes, at);
   if (high >= -MAX_SAFE_HIGH && high <= MAX_SAFE_HIGH) return true;
   // With this upper half, only −2^53 itself is out of range.
-  return (
-    high === -MAX_SAFE_HIGH - 1 &&
-    ((bytes[at + 4] as number) | (bytes[at + 5] as number) | (bytes[at + 6] as number) | (bytes[at + 7] as number)) !==
-      0
-  );
+  return high === -MAX_SAFE_HIGH - 1 && readInt32(bytes, at + 4) !== 0;
 }
