@@ -40,20 +40,15 @@ export class RecordView {
 }
 
 /** Decodes all records of the batch at `position`. Includes control records; the caller must filter them. */
-export function decodeRecords(batch: Uint8Array, position = 0, maxDecompressedBytes?: number): RecordView[] {
-  const cursor = new RecordCursor(batch, position, maxDecompressedBytes);
+export function decodeRecords(batch: Uint8Array, position = 0): RecordView[] {
+  const cursor = new RecordCursor(batch, position);
   const records: RecordView[] = [];
   while (cursor.next()) records.push(new RecordView(cursor));
   return records;
 }
 
 /** Calls `visit` for each record. All calls get the same cursor, so copy what you need after the call. */
-export function visitRecords(
-  batch: Uint8Array,
-  visit: (cursor: RecordCursor) => void,
-  position = 0,
-  maxDecompressedBytes?: number,
-): void {
-  const cursor = new RecordCursor(batch, position, maxDecompressedBytes);
+export function visitRecords(batch: Uint8Array, visit: (cursor: RecordCursor) => void): void {
+  const cursor = new RecordCursor(batch);
   while (cursor.next()) visit(cursor);
 }
