@@ -53,27 +53,17 @@ export function decodeRequestHeader(frame: Uint8Array): RequestHeader {
   const apiVersion = reader.int16();
   const correlationId = reader.int32();
   const api = apiByKey(apiKey);
-  if (api === undefined || !api.isVersionSupported(apiVersion)) {
-    return {
-      apiKey,
-      apiVersion,
-      correlationId,
-      clientId: null,
-      api,
-      isSupported: false,
-      bodyPosition: reader.position,
-    };
-  }
+  const isSupported = api !== undefined && api.isVersionSupported(apiVersion);
   // The client id is never compact, not even in the flexible header.
-  const clientId = reader.nullableString();
-  if (api.requestHeaderVersion(apiVersion) === 2) skipTags(reader);
+  const clientId = isSupported ? reader.nullableString() : null;
+  if (isSupported && api.requestHeaderVersion(apiVersion) === 2) skipTags(reader);
   return {
     apiKey,
     apiVersion,
     correlationId,
     clientId,
     api,
-    isSupported: true,
+    isSupported,
     bodyPosition: reader.position,
   };
 }
