@@ -1,6 +1,5 @@
 import type { InterceptedRequest, RequestInterceptor } from '@seatlog/broker-server/embedded';
 import {
-  type AnyApi,
   apis,
   ErrorCode,
   type ErrorName,
@@ -90,7 +89,7 @@ export class RequestHooks {
   interceptor(nodeId: number, timers: Timers): RequestInterceptor {
     return (request) => {
       // Hooks see and fail the partitions that a request lists. So there are no sessions while fetches have a hook.
-      if (isApi(request.api, apis.fetch) && this.#hooks.some(({ apiKey }) => apiKey === apis.fetch.key)) {
+      if (request.api.key === apis.fetch.key && this.#hooks.some(({ apiKey }) => apiKey === apis.fetch.key)) {
         const body = request.body as HookedRequest<'fetch'>;
         if (isIncrementalFetch(body)) {
           request.respond({ errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, responses: [] });
@@ -157,13 +156,9 @@ function respondWithError(
   const { api, body, context } = request;
   const values = body as Readonly<Record<string, unknown>>;
   // With acks=0 there is no response, so Kafka reports an error by closing the connection.
-  if (isApi(api, apis.produce) && values['acks'] === 0) drop();
+  if (api.key === apis.produce.key && values['acks'] === 0) drop();
   // The response must list the brokers, because the client could not retry without them.
-  else if (isApi(api, apis.metadata)) {
+  else if (api.key === apis.metadata.key) {
     request.handle((response) => respond(response === null ? null : withTopicErrors(response, errorCode)));
   } else respond(errorResponse(api, context.apiVersion, values, errorCode));
-}
-
-function isApi(api: AnyApi, other: { readonly key: number }): boolean {
-  return api.key === other.key;
 }
