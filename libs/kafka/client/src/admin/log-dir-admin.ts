@@ -2,6 +2,7 @@ import { apis, errorByCode, ErrorCode } from '@seatlog/kafka-protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { failure, retryEach } from '../cluster/item-retries.ts';
 import { timeLimitOf } from '../options.ts';
+import { partitionsByTopic } from '../topic-lists.ts';
 import type { DescribeLogDirsOptions, LogDirDescription } from './types.ts';
 
 export async function describeLogDirs(
@@ -12,12 +13,7 @@ export async function describeLogDirs(
   const limit = timeLimitOf(cluster.settings, options, ['partitions']);
   await cluster.refresh(limit);
   const nameOf = (brokerId: number): string => `broker ${brokerId}`;
-  const byTopic = options.partitions && Map.groupBy(options.partitions, ({ topic }) => topic);
-  const request = {
-    topics: byTopic
-      ? Array.from(byTopic, ([topic, own]) => ({ topic, partitions: own.map(({ partition }) => partition) }))
-      : null,
-  };
+  const request = { topics: options.partitions ? partitionsByTopic(options.partitions) : null };
   const lists = await retryEach<number, LogDirDescription[]>(
     cluster,
     brokerIds,

@@ -9,6 +9,7 @@ import {
   type RequestInput,
 } from '@seatlog/kafka-protocol';
 import { KafkaClientError } from '../../errors.ts';
+import { partitionsByTopic, type TopicPartitions } from '../../topic-lists.ts';
 import type { Assignor, AssignorMember } from '../assignors/assignor.ts';
 import type { ConsumerSettings } from '../consumer-options.ts';
 import type { JoinedMember, MemberAssignment } from './group-events.ts';
@@ -120,18 +121,6 @@ export function decodePartitions(assignment: Uint8Array): TopicPartition[] {
   }
 }
 
-interface TopicPartitions {
-  readonly topic: string;
-  readonly partitions: readonly number[];
-}
-
 function flatten(topics: readonly TopicPartitions[]): TopicPartition[] {
   return topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
-}
-
-function partitionsByTopic(partitions: readonly TopicPartition[]): TopicPartitions[] {
-  return Array.from(
-    Map.groupBy(partitions, ({ topic }) => topic),
-    ([topic, list]) => ({ topic, partitions: list.map(({ partition }) => partition) }),
-  );
 }
