@@ -14,8 +14,10 @@ export class Command {
   #output = '';
   readonly exited: Promise<CommandExit>;
 
-  constructor(file: string, parameters: readonly string[]) {
+  /** A `detached` command leads a process group, as it does in a terminal. */
+  constructor(file: string, parameters: readonly string[], { detached = false } = {}) {
     this.#child = spawn(process.execPath, [join(repositoryRoot, file), ...parameters], {
+      detached,
       cwd: repositoryRoot,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -28,6 +30,10 @@ export class Command {
       this.#child.once('error', reject);
       this.#child.once('close', (code, signal) => resolve({ code, signal }));
     });
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? Number.NaN;
   }
 
   get output(): string {
