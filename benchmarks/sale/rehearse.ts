@@ -19,7 +19,10 @@ export const WHOLE_SHOP = {
   appEnvironment: { WAITING_ROOM: 'auto' },
 } satisfies TicketingOptions;
 
-/** Shows the report, and returns its figures. Throws unless the audit of all stores has passed. It may miss a threshold. */
+/**
+ * Shows the report, and returns its figures. Throws unless the audit of all stores has passed. A missed threshold is not
+ * an error.
+ */
 export async function rehearse(
   endpoints: StackEndpoints,
   options: string,

@@ -7,6 +7,7 @@ import {
 } from '../statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../statistics/summarize-run.ts';
 
+/** `THRESHOLD` means that all checks have passed, but the run has missed a threshold. */
 export const ExitCode = { OK: 0, UNEXPECTED: 1, NO_RESULT: 2, NOISY: 3, THRESHOLD: 99, INTERRUPTED: 130 } as const;
 
 export function exitCodeOf(summary: RunSummary): number {

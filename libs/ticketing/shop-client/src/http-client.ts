@@ -48,6 +48,7 @@ export interface Transport {
   /** Requests that wait for a connection. Only a pool has any. */
   readonly waiting?: number;
   send(request: ApiRequest): Promise<ApiResponse | NoResponse>;
+  /** Waits for the requests in flight. Only a pool can do that. */
   close?(): Promise<void>;
   destroy(): Promise<void>;
 }

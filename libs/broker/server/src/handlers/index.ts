@@ -46,6 +46,7 @@ import { describeTopicPartitions } from './75-describe-topic-partitions.ts';
 import { shareGroupHeartbeat } from './76-share-group-heartbeat.ts';
 import type { HandlerDefinition } from '../requests/handler.ts';
 
+/** The APIs that a broker forwards to the controller are in `administrationHandlers` instead. */
 const localHandlers: readonly HandlerDefinition[] = [
   produce,
   fetch,

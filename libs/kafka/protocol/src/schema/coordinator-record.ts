@@ -21,6 +21,7 @@ export function keyWithType<Input>(type: number, schema: RecordSchema<unknown, I
   return writer.toBytes();
 }
 
+/** Writes the version and then the body. The consumer protocol and transaction markers have this layout too. */
 export function valueWithVersion<Input>(
   version: number,
   schema: RecordSchema<unknown, Input>,
