@@ -52,6 +52,10 @@ export function medians<Figures extends Record<keyof Figures, number>>(rounds: r
 }
 
 /** Divides a figure of the first subject by that of the other one in each round, and returns the median. */
-export function medianRatio<Turn>(first: readonly Turn[], other: readonly Turn[], figure: (turn: Turn) => number) {
+export function medianRatio<Turn>(
+  first: readonly Turn[],
+  other: readonly Turn[],
+  figure: (turn: Turn) => number,
+): number {
   return median(other.map((turn, round) => figure(first[round] as Turn) / figure(turn)));
 }

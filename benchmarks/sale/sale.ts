@@ -48,7 +48,11 @@ export interface Sale extends AsyncDisposable {
 }
 
 /** Starts the shop alone, without a generator. It stops when `resources` is disposed. */
-export async function startShop(checkout: string, options: TicketingOptions, resources: AsyncDisposableStack) {
+export async function startShop(
+  checkout: string,
+  options: TicketingOptions,
+  resources: AsyncDisposableStack,
+): Promise<{ shop: RemoteObject<ShopMethods>; endpoints: StackEndpoints; pids: Map<string, number> }> {
   const dataDirectory = resources.use(temporaryFolder('sale')).path;
   const shop = resources.use(new RemoteObject<ShopMethods>(path.join(import.meta.dirname, 'shop-main.ts')));
   resources.defer(() => shop.call('stop'));

@@ -174,7 +174,9 @@ export function reserveEntry(request: ReservationRequest, outcome: ReservationOu
 }
 
 /** What the lines of the journal about an accepted order have in common. */
-function entryOf({ orderId, request: { userId, eventId, idempotencyKey } }: Order) {
+type OrderEntry = Omit<Extract<JournalEntry, { request: 'status' }>, 'request' | 'status'>;
+
+function entryOf({ orderId, request: { userId, eventId, idempotencyKey } }: Order): OrderEntry {
   return { at: Date.now(), userId, eventId, idempotencyKey, orderId };
 }
 

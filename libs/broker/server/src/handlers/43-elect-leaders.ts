@@ -2,7 +2,7 @@
  * ElectLeaders 0-2: preferred and unclean elections for the listed partitions, or for all. The response is sent when
  * the elections are committed. Version 0 has no top-level error, so each partition gets it.
  */
-import { apis, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
 import { electLeaders as decideElections } from '@seatlog/metadata-quorum';
 import { defineAdministration } from '../controller/administration.ts';
 
@@ -33,7 +33,7 @@ export function failedElections(
   apiVersion: number,
   errorCode: number,
   errorMessage: string | null,
-) {
+): ResponseInput<typeof apis.electLeaders> {
   return {
     throttleTimeMs: 0,
     errorCode: apiVersion >= TOP_LEVEL_ERROR_FROM ? errorCode : ErrorCode.NONE,
