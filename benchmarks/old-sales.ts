@@ -12,7 +12,7 @@ import { auditShop } from '@seatlog/audit';
 import { orderNumberOf } from '@seatlog/booking';
 import { CpuMeter, sum } from '@seatlog/load-tests/instruments';
 import { until } from '@seatlog/local-stack';
-import { ownCpuMs, timed } from './runner/process-cpu.ts';
+import { ownCpuMs } from './runner/process-cpu.ts';
 import { median, MIB, printReport, table, thousands, times } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 import { residentBytes } from './runner/resident-memory.ts';
@@ -50,7 +50,9 @@ function untilQuiet(sale: Sale): Promise<unknown> {
 }
 
 async function msOf(work: () => Promise<unknown>): Promise<number> {
-  return 1000 * (await timed([], work)).seconds;
+  const startedAt = performance.now();
+  await work();
+  return performance.now() - startedAt;
 }
 
 async function askConsole({ endpoints }: Sale, route: string, body?: object): Promise<unknown> {

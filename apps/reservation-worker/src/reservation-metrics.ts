@@ -67,8 +67,11 @@ export class ReservationMetrics {
     });
     const help = 'Records behind the high watermark, by assigned partition';
     addLabelledGauge(registry, { name: 'seatlog_consumer_lag', help, labelNames: ['partition'] }, async () => {
-      const lags = consumers.lag().filter(({ topic }) => topic === reservationEvents.name);
-      return lags.flatMap(({ partition, lag }) => (lag === null ? [] : [[{ partition: String(partition) }, lag]]));
+      const series: [{ partition: string }, number][] = [];
+      for (const { topic, partition, lag } of consumers.lag()) {
+        if (topic === reservationEvents.name && lag !== null) series.push([{ partition: String(partition) }, lag]);
+      }
+      return series;
     });
   }
 }

@@ -74,14 +74,16 @@ function reportOn(context: Context, say: Say, stores: Stores, { acceptLoss }: Re
         : say('The shop stays closed, because it would sell the seats of the deleted orders again.', REMEDY),
     unknownSales: (sales) =>
       say(...describeUnknownSales(sales), acceptLoss ? 'They go on sale again.' : `They are not for sale. ${REMEDY}`),
-    repairedRedis: (seats) =>
-      say(
-        `Repaired. Redis lacked ${seats === 1 ? '1 sale or cancellation of a seat' : `${seats} sales or cancellations of seats`}.`,
-      ),
+    repairedRedis: (seats) => say(describeRepairedRedis(seats)),
     repairedLog: (losses) => say(`Repaired. ${describeRejections(losses)}`),
     waitingForServices: () => progressOn(context),
     waitingForBacklog: () => context.note('Waiting until reservation-worker has read the log to its end'),
   };
+}
+
+function describeRepairedRedis(seats: number): string {
+  if (seats === 1) return 'Repaired. Redis lacked 1 sale or cancellation of a seat.';
+  return `Repaired. Redis lacked ${seats} sales or cancellations of seats.`;
 }
 
 function describeGivenUp(count: number): string {

@@ -83,10 +83,11 @@ export async function runSmoke(options: SmokeOptions): Promise<SmokeSummary> {
       for (const task of tasks) {
         await taskRunner.run(task);
         tasksUntilFault -= 1;
-        if (tasksUntilFault !== 0) continue;
-        killing = options.fault?.();
-        // A failure is thrown below, after the sale has ended.
-        killing?.catch(() => undefined);
+        if (tasksUntilFault === 0) {
+          killing = options.fault?.();
+          // A failure is thrown below, after the sale has ended.
+          killing?.catch(() => undefined);
+        }
       }
     }),
   );

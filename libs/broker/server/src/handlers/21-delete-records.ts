@@ -3,7 +3,7 @@
  * watermark. The response is sent when all partitions are complete. Internal topics get INVALID_TOPIC_EXCEPTION, and
  * topics that are only compacted get POLICY_VIOLATION.
  */
-import { apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
 import { isInternalTopic } from '@seatlog/metadata-quorum';
 import { gather } from '../coordination/gather.ts';
 import type { BrokerServices } from '../requests/services.ts';
@@ -15,20 +15,25 @@ interface PartitionResult {
   readonly errorCode: number;
 }
 
+interface TopicResult {
+  readonly name: string;
+  readonly partitions: PartitionResult[];
+}
+
+type Topic = RequestOf<typeof apis.deleteRecords>['topics'][number];
+
 export const deleteRecords = defineHandler(apis.deleteRecords, (services) => (request, _context, respond) => {
-  gather(
-    request.topics,
-    ({ name, partitions }, topicDone: (result: { name: string; partitions: PartitionResult[] }) => void) =>
-      gather(
-        partitions,
-        ({ partitionIndex, offset }, done: (result: PartitionResult) => void) =>
-          deletePartition(services, name, partitionIndex, offset, request.timeoutMs, (errorCode, lowWatermark) =>
-            done({ partitionIndex, errorCode, lowWatermark }),
-          ),
-        (results) => topicDone({ name, partitions: results }),
-      ),
-    (topics) => respond({ throttleTimeMs: 0, topics }),
-  );
+  const deleteTopic = ({ name, partitions }: Topic, topicDone: (result: TopicResult) => void): void => {
+    const deleteOne = (
+      { partitionIndex, offset }: Topic['partitions'][number],
+      done: (result: PartitionResult) => void,
+    ): void =>
+      deletePartition(services, name, partitionIndex, offset, request.timeoutMs, (errorCode, lowWatermark) =>
+        done({ partitionIndex, errorCode, lowWatermark }),
+      );
+    gather(partitions, deleteOne, (results) => topicDone({ name, partitions: results }));
+  };
+  gather(request.topics, deleteTopic, (topics) => respond({ throttleTimeMs: 0, topics }));
 });
 
 function deletePartition(

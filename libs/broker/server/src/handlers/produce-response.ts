@@ -1,4 +1,5 @@
 import { type apis, ErrorCode, type RequestOf, type ResponseInput } from '@seatlog/kafka-protocol';
+import type { MetadataImage } from '@seatlog/metadata-quorum';
 import type { ProduceOutcome } from '@seatlog/replication';
 import type { BrokerServices } from '../requests/services.ts';
 import { leaderEndpoints } from '../metadata/leader-endpoints.ts';
@@ -38,8 +39,7 @@ export function produceResponse(
       let response = partitionResponse(index, outcome);
       // Adds the current leader to the error if this version has a field for it.
       if (outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && context.apiVersion >= LEADER_HINT_FROM) {
-        const partition = image.topics.get(name)?.partitions[index];
-        const currentLeader = { leaderId: partition?.leader ?? -1, leaderEpoch: partition?.leaderEpoch ?? -1 };
+        const currentLeader = currentLeaderOf(image, name, index);
         leaders.push(currentLeader.leaderId);
         response = { ...response, currentLeader };
       }
@@ -48,6 +48,15 @@ export function produceResponse(
   }
   const nodeEndpoints = leaders.length === 0 ? [] : leaderEndpoints(image, context.listenerName, leaders);
   return { responses, nodeEndpoints };
+}
+
+function currentLeaderOf(
+  image: MetadataImage,
+  topic: string,
+  index: number,
+): { leaderId: number; leaderEpoch: number } {
+  const partition = image.topics.get(topic)?.partitions[index];
+  return { leaderId: partition?.leader ?? -1, leaderEpoch: partition?.leaderEpoch ?? -1 };
 }
 
 function partitionResponse(index: number, outcome: ProduceOutcome): PartitionResponse {

@@ -32,11 +32,11 @@ export function seesPresentShop({ target, dump }: DumpToLoad): boolean {
 }
 
 /** Returns why the dump cannot be migrated in a copy, or null if it can. */
-export function obstacleToCopy(upgrade: DumpToLoad): string | null {
-  const { target } = upgrade;
+export function obstacleToCopy(toLoad: DumpToLoad): string | null {
+  const { target } = toLoad;
   if (!target.mayCreateSchema) return 'this user cannot create a schema';
   if (target.publishesAllTables) return 'a publication of all tables would send it to its subscribers';
-  return seesPresentShop(upgrade) ? "they read PostgreSQL's catalogs, which also list the present tables" : null;
+  return seesPresentShop(toLoad) ? "they read PostgreSQL's catalogs, which also list the present tables" : null;
 }
 
 /** Returns a dump without pending migrations. The tables of the shop stay as they are. */
