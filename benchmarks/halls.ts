@@ -4,10 +4,10 @@
  * Imports a seat list with positions, restarts the services that load it, sells all seats over HTTP, and then watches
  * the back office as its page does.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { waitUntilIdle } from '@seatlog/audit';
 import { MAX_SEATS_PER_ORDER } from '@seatlog/booking';
 import { parseEvent } from '@seatlog/event-files';
-import { until } from '@seatlog/local-stack';
 import { putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { BookingApi, Buyer } from '@seatlog/shop-client';
@@ -47,12 +47,14 @@ function readStadium(seats: number) {
   return parseEvent({ name: 'stadium.yaml', bytes: Buffer.from(text) }, (name) => ({ name, bytes }));
 }
 
+/** Unlike `until`, it fails at once if the service is down. */
 async function untilServed(url: string, text = ''): Promise<void> {
-  const isServed = async (): Promise<boolean> => {
-    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    return (await response.text()).includes(text) && response.ok;
-  };
-  await until(`${url} responds`, isServed, { intervalMs: 250, timeoutMs: TIMEOUT_MS });
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  for (;;) {
+    const response = await fetch(url, { signal });
+    if ((await response.text()).includes(text) && response.ok) return;
+    await pause(250);
+  }
 }
 
 async function sellAll({ endpoints }: Stack, seatIds: readonly string[]): Promise<void> {
