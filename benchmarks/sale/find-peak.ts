@@ -7,7 +7,7 @@ export async function findPeak(firstRate: number, offer: (rate: number) => Promi
   for (let rate = firstRate, misses = 0; misses < STEP.misses; rate *= STEP.growth) {
     const accepted = await offer(rate);
     peak = Math.max(peak, accepted);
-    if (accepted < rate * STEP.minServedShare) misses += 1;
+    if (accepted <= rate * STEP.minServedShare) misses += 1;
   }
   return peak;
 }
