@@ -1,15 +1,19 @@
 import { paymentEvents, refundEvents, reservationEvents } from '@seatlog/booking';
+import { shopGroups } from '@seatlog/contracts';
 import type { Admin, KafkaClient } from '@seatlog/kafka-client';
 import type { LagFact } from '../facts.ts';
 import { fetchOffsetRanges } from './log-facts.ts';
 
+type Group = Awaited<ReturnType<typeof fetchGroupOffsets>>[number];
+
+/** Returns the lags of the shop's own groups. Anyone may read its topics, and need not keep up. */
 export async function collectLags(client: KafkaClient): Promise<readonly LagFact[]> {
   await using admin = client.admin();
   const groups = await fetchGroupOffsets(admin);
   const lags: LagFact[] = [];
   for (const topic of [reservationEvents.name, refundEvents.name, paymentEvents.name]) {
     const offsetRanges = await fetchOffsetRanges(admin, topic);
-    const readers = groups.filter(({ offsets }) => offsets.some((one) => one.topic === topic && one.offset !== null));
+    const readers = shopReadersOf(topic, groups);
     // If no group has read the topic, all its records count as lag.
     const groupsOfTopic = readers.length > 0 ? readers : [{ group: '(no group)', offsets: [] }];
     for (const { group, offsets } of groupsOfTopic) {
@@ -23,9 +27,24 @@ export async function collectLags(client: KafkaClient): Promise<readonly LagFact
   return lags;
 }
 
+function shopReadersOf(topic: string, groups: readonly Group[]): readonly Group[] {
+  const expected = shopGroups.filter((reader) => reader.topic === topic);
+  const readers = groups.filter(({ offsets }) => offsets.some((one) => one.topic === topic && one.offset !== null));
+  const { known = [], others = [] } = Object.groupBy(readers, ({ group }) =>
+    expected.some((reader) => reader.group === group) ? 'known' : 'others',
+  );
+  const isRenamed = expected.some(
+    ({ group, isOptional, hasNoMembers }) => !isOptional && !hasNoMembers && !groups.some((one) => one.group === group),
+  );
+  if (!isRenamed) return known;
+  // CONSUMER_GROUP has given a service another group. While the service runs, that is one of those with members.
+  const running = others.filter(({ state }) => state !== 'Empty');
+  return [...known, ...(running.length > 0 ? running : others)];
+}
+
 async function fetchGroupOffsets(admin: Admin) {
   const groups = await admin.listGroups();
   return Promise.all(
-    groups.map(async ({ groupId }) => ({ group: groupId, offsets: await admin.fetchOffsets(groupId) })),
+    groups.map(async ({ groupId, state }) => ({ group: groupId, state, offsets: await admin.fetchOffsets(groupId) })),
   );
 }

@@ -144,4 +144,16 @@ describe('facts from the log of a broker', () => {
     ]);
     await client.admin().deleteGroups(['db-writer']);
   });
+
+  it("leave out a reader's own group, but not workers whose group has another name", async () => {
+    await publish(sampleFacts.log.reservationEvents);
+    const start = [{ topic: reservationEvents.name, partition: 0, offset: 0 }];
+    const groups = async () =>
+      new Set((await collectLags(client)).filter(({ topic }) => topic === start[0]?.topic).map(({ group }) => group));
+    await client.admin().commitOffsets('other', start);
+    expect(await groups()).toEqual(new Set(['other']));
+    await client.admin().commitOffsets('db-writer', start);
+    expect(await groups()).toEqual(new Set(['db-writer']));
+    await client.admin().deleteGroups(['db-writer', 'other']);
+  });
 });
