@@ -230,6 +230,7 @@ class StackStarter {
     const environment = {
       DATABASE_URL: services.databaseUrl,
       ...(this.#options.external?.databaseUrl !== undefined && postgresVariables()),
+      SEATLOG_MIGRATED: 'true',
       REDIS_URL: services.redisUrl,
       BROKERS: services.brokers,
       ...securityVariables(),

@@ -28,6 +28,14 @@ it.each([
   expect(await statusAtStart(stored.url, true)).toBe(status);
 });
 
+it('does not wait for a migration that was saved after the local stack had migrated', async () => {
+  await using stored = await databaseFixture();
+  await sql`DELETE FROM schema_migrations WHERE version = 27`.execute(stored.database);
+  vi.stubEnv('SEATLOG_MIGRATED', 'true');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await statusAtStart(stored.url)).toBe('ok');
+});
+
 it('warns, and lets a service start, if its role may not read the migrations', async () => {
   await using stored = await databaseFixture();
   const url = new URL(stored.url);

@@ -2,6 +2,9 @@
  * Keeps a service from working on a schema that is older than it needs (T35). Until the database has all migrations of
  * this release, the service's connections fail as in an outage, it is not ready, and its consumers join no group. The
  * previous release therefore keeps its requests and partitions while provisioning runs, or has failed.
+ *
+ * The local stack migrates before it starts a service, and says so with SEATLOG_MIGRATED. A file that a developer has saved
+ * since then is applied only at its next start, so a service that restarts must not wait for it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@seatlog/runtime';
@@ -35,6 +38,7 @@ export interface GatedDatabase {
 
 export function openGatedDatabase(options: DatabaseOptions, service: Service): GatedDatabase {
   const { health, logger, stopping, worksWithoutDatabase = false } = service;
+  const isMigrated = process.env['SEATLOG_MIGRATED'] === 'true';
   let problem: string | null = 'the schema has not been read yet';
   let mustWait = !worksWithoutDatabase;
   health.registerPrecondition('schema', () => (mustWait ? problem : null));
@@ -46,7 +50,7 @@ export function openGatedDatabase(options: DatabaseOptions, service: Service): G
   const database = openDatabase({
     ...options,
     checkConnection: async (client) => {
-      if (problem !== null) await requireMigrations(client).catch(allowUnreadable);
+      if (problem !== null && !isMigrated) await requireMigrations(client).catch(allowUnreadable);
       problem = null;
     },
   });
