@@ -1,7 +1,10 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import type { RunningStack } from '@seatlog/ticketing-stack';
 import { describe, expect, it } from 'vitest';
 import { portNote } from './run-demo.ts';
-import { findRunningDemo } from './running-demo.ts';
+import { demoFolders, findRunningDemo, recordDemo } from './running-demo.ts';
 
 describe('the running demo', () => {
   const read =
@@ -17,6 +20,25 @@ describe('the running demo', () => {
 
   it('must be selected if there are several', () => {
     expect(() => findRunningDemo(['/a', '/b'], read('/a', '/b'))).toThrow('Choose one with --data /a or --data /b');
+  });
+});
+
+describe('a copy of the project', () => {
+  it.each(['.data/own', 'elsewhere'])('does not find the demo that the original has started in %s', (path) => {
+    const [original, copy] = [folderOfTest(), folderOfTest()];
+    recordDemo(join(original, path), join(original, '.data'));
+    cpSync(original, copy, { recursive: true });
+    expect(demoFolders(join(original, '.data'))).toContain(join(original, path));
+    expect(demoFolders(join(copy, '.data')).filter((folder) => !folder.startsWith(copy))).toEqual([]);
+  });
+
+  it('does not find one that release 0.12.0 has started', () => {
+    const [original, copy] = [join(folderOfTest(), '.data'), join(folderOfTest(), '.data')];
+    mkdirSync(original);
+    writeFileSync(join(original, 'latest-demo'), join(original, 'own'));
+    cpSync(original, copy, { recursive: true });
+    expect(demoFolders(original)).toContain(join(original, 'own'));
+    expect(demoFolders(copy)).not.toContain(join(original, 'own'));
   });
 });
 

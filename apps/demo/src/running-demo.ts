@@ -1,18 +1,32 @@
 /**
  * Finds the running demo for other commands. `.data/latest-demo` contains the data directory of the demo that was
- * started last, because it may be anywhere.
+ * started last, because it may be anywhere. The path of one in `.data` is relative, so that a copy of the project finds
+ * its own.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { layoutDirectory } from '@seatlog/local-stack';
+import { basename, dirname, join, resolve } from 'node:path';
+import { folderIdOf, isMarkedCopy, layoutDirectory, markFolder } from '@seatlog/local-stack';
 import { CommandError } from '@seatlog/runtime';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
 
-const latestDemoFile = layoutDirectory('latest-demo');
+const LATEST_DEMO = 'latest-demo';
 
-export function recordDemo(dataDirectory: string): void {
-  mkdirSync(dirname(latestDemoFile), { recursive: true });
-  writeFileSync(latestDemoFile, dataDirectory);
+export function recordDemo(dataDirectory: string, parent = layoutDirectory('')): void {
+  mkdirSync(parent, { recursive: true });
+  const isInside = dirname(dataDirectory) === parent;
+  writeFileSync(join(parent, LATEST_DEMO), isInside ? basename(dataDirectory) : dataDirectory);
+  markFolder(parent);
+}
+
+/** Returns none if `parent` is a copy, and the demo is that of its original. */
+function latestDemoOf(parent: string): string[] {
+  const file = join(parent, LATEST_DEMO);
+  if (!existsSync(file)) return [];
+  const folder = resolve(parent, readFileSync(file, 'utf8'));
+  if (folderIdOf(dirname(folder)) === folderIdOf(parent)) return [folder];
+  // Releases up to 0.12.0 left no mark, and stored an absolute path also for a demo in their own `.data`.
+  const isCopy = isMarkedCopy(parent) ?? existsSync(join(dirname(folder), LATEST_DEMO));
+  return isCopy ? [] : [folder];
 }
 
 export interface RunningDemo {
@@ -58,7 +72,6 @@ export function findDemoOfBrokers(brokers: string): RunningDemo | undefined {
 }
 
 /** The folder of the latest demo is the first. */
-export function demoFolders(): readonly string[] {
-  const defaults = ['3-nodes', 'one-node'].map(layoutDirectory);
-  return existsSync(latestDemoFile) ? [readFileSync(latestDemoFile, 'utf8'), ...defaults] : defaults;
+export function demoFolders(parent = layoutDirectory('')): readonly string[] {
+  return [...latestDemoOf(parent), ...['3-nodes', 'one-node'].map((layout) => join(parent, layout))];
 }

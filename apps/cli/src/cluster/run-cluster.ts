@@ -12,6 +12,8 @@ import {
   isLock,
   layoutDirectory,
   type LocalCluster,
+  markFolder,
+  refuseLinksOfCopy,
   startCluster,
   supervise,
   tryLock,
@@ -40,6 +42,8 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
   const dataDirectory = data === undefined ? layoutDirectory(`cluster-${brokers}`) : resolve(data);
   using _lock = lockFolder(dataDirectory);
   prepareFolder(dataDirectory, brokers, fresh === true);
+  refuseLinksOfCopy(dataDirectory);
+  markFolder(dataDirectory);
 
   if (options.console) await buildApps(signal, context.note);
   context.note(`Starting the cluster in ${dataDirectory} ...`);

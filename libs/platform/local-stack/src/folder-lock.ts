@@ -1,16 +1,19 @@
 /**
  * Lets one process own a folder, by a file that names this process. The lock of a process that has ended is taken over
- * immediately, without a timeout or manual clean-up.
+ * immediately, without a timeout or manual clean-up. So is a lock that was copied with its folder.
  */
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { randomUUID } from 'node:crypto';
 import { dirname } from 'node:path';
+import { folderIdOf } from './folder-identity.ts';
 import { LocalStackError } from './local-stack-error.ts';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 
 interface Owner extends ProcessIdentity {
   /** Distinguishes several locks of the same process. */
   readonly token: string;
+  /** Id of the folder in which the lock was taken. Releases up to 0.12.0 did not store it. */
+  readonly folder: string | undefined;
 }
 
 export interface FolderLock {
@@ -22,14 +25,14 @@ export function tryLock(file: string): FolderLock | { readonly holder: number } 
   mkdirSync(dirname(file), { recursive: true });
   const identity = identityOf(process.pid);
   if (identity === undefined) throw new Error('This process is missing in the process table');
-  const self: Owner = { ...identity, token: randomUUID() };
+  const self: Owner = { ...identity, token: randomUUID(), folder: folderIdOf(dirname(file)) };
   const temporaryFile = `${file}.${self.token}`;
   writeFileSync(temporaryFile, JSON.stringify(self));
   try {
     for (;;) {
       if (linkIfAbsent(temporaryFile, file)) return { release: () => release(file, self.token) };
       const holder = readOwner(file);
-      if (holder !== undefined && isAlive(holder)) return { holder: holder.pid };
+      if (holder !== undefined && holds(holder, file)) return { holder: holder.pid };
       removeStale(file, holder?.token);
     }
   } finally {
@@ -44,7 +47,11 @@ export function isLock(outcome: ReturnType<typeof tryLock>): outcome is FolderLo
 /** Returns the pid of the running process that holds the lock, or null. */
 export function lockHolder(file: string): number | null {
   const owner = readOwner(file);
-  return owner !== undefined && isAlive(owner) ? owner.pid : null;
+  return owner !== undefined && holds(owner, file) ? owner.pid : null;
+}
+
+function holds(owner: Owner, file: string): boolean {
+  return isAlive(owner) && (owner.folder === undefined || owner.folder === folderIdOf(dirname(file)));
 }
 
 const POLL_INTERVAL_MS = 50;
@@ -102,8 +109,9 @@ function release(file: string, token: string): void {
 function readOwner(file: string): Owner | undefined {
   try {
     const owner = JSON.parse(readFileSync(file, 'utf8')) as Partial<Owner>;
-    const { pid, startTime, token } = owner;
-    return pid === undefined || startTime === undefined || token === undefined ? undefined : { pid, startTime, token };
+    const { pid, startTime, token, folder } = owner;
+    if (pid === undefined || startTime === undefined || token === undefined) return undefined;
+    return { pid, startTime, token, folder };
   } catch {
     return undefined;
   }

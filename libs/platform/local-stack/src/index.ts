@@ -15,7 +15,8 @@ export { issueCertificate } from './security/certificates.ts';
 export { createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';
 export { isLock, lockHolder, tryLock, acquireLock, type FolderLock } from './folder-lock.ts';
-export { endOrphans, runningProcess } from './process-file.ts';
+export { folderIdOf, isMarkedCopy, markFolder, refuseLinksOfCopy } from './folder-identity.ts';
+export { endOrphans, hasOwnProcesses, runningProcess } from './process-file.ts';
 export { endProcess } from './end-process.ts';
 export { announceRestart, overridesOf, type ProgramOverride, setOverrides } from './overrides.ts';
 export { claimPort, freePort } from './free-port.ts';
@@ -45,7 +46,7 @@ export { processStartTime, identityOf, isAlive, type ProcessIdentity } from './p
 export { REDIS_IMAGE } from './redis/redis-container.ts';
 export { supervise, type SupervisedProcess } from './supervise.ts';
 export type { StagehandOrder, StagehandReport } from './stagehand/messages.ts';
-export { adoptExternalCluster, removeExternalCluster } from './postgres/external-clusters.ts';
+export { adoptExternalCluster, findExternalCluster } from './postgres/external-clusters.ts';
 export { clusterOf, endOrphanedServer, hasCluster, hasRunPostgres } from './postgres/postgres-cluster.ts';
 export { returnToOwner } from './postgres/unprivileged-user.ts';
 export { waitForAll } from './wait-for-all.ts';

@@ -1,14 +1,18 @@
 /**
  * Files that identify the processes of a data directory: `<dataDirectory>/processes/<name>.json`. With these, the next
- * start on the directory can end the processes of a killed owner, and no others.
+ * start on the directory can end the processes of a killed owner, and no others. The files in a copy of the
+ * directory name the processes of the original, so they do not count.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { folderIdOf, worksIn } from './folder-identity.ts';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 import { endProcess } from './end-process.ts';
 
 interface ProcessRecord extends ProcessIdentity {
   readonly stopSignal: NodeJS.Signals;
+  /** Id of the data directory. Releases up to 0.12.0 did not store it. */
+  readonly folder?: string | undefined;
 }
 
 const folderOf = (dataDirectory: string): string => join(dataDirectory, 'processes');
@@ -18,7 +22,7 @@ export function writeProcessRecord(dataDirectory: string, name: string, pid: num
   const identity = identityOf(pid);
   if (identity === undefined) return;
   const file = fileOf(dataDirectory, name);
-  const record: ProcessRecord = { ...identity, stopSignal };
+  const record: ProcessRecord = { ...identity, stopSignal, folder: folderIdOf(dataDirectory) };
   try {
     mkdirSync(folderOf(dataDirectory), { recursive: true });
     writeFileSync(`${file}.${process.pid}`, JSON.stringify(record));
@@ -38,7 +42,30 @@ export function removeProcessRecord(dataDirectory: string, name: string, pid: nu
 /** Returns the process with this name, if it is running. */
 export function runningProcess(dataDirectory: string, name: string): ProcessIdentity | undefined {
   const record = readRecord(fileOf(dataDirectory, name));
-  return record !== undefined && isAlive(record) ? record : undefined;
+  return record !== undefined && isAlive(record) && belongsTo(dataDirectory, name, record) ? record : undefined;
+}
+
+/** Returns whether processes of these files are running, and all of them on this directory. */
+export function hasOwnProcesses(dataDirectory: string): boolean {
+  const running = filesOf(dataDirectory).flatMap((file) => {
+    const record = readRecord(join(folderOf(dataDirectory), file));
+    return record !== undefined && isAlive(record) ? [{ name: basename(file, '.json'), record }] : [];
+  });
+  return running.length > 0 && running.every(({ name, record }) => belongsTo(dataDirectory, name, record));
+}
+
+function belongsTo(dataDirectory: string, name: string, { pid, folder }: ProcessRecord): boolean {
+  if (folder !== undefined) return folder === folderIdOf(dataDirectory);
+  // PostgreSQL and Redis work in the folders with their names.
+  return worksIn(pid, [dataDirectory, join(dataDirectory, name)]) ?? true;
+}
+
+function filesOf(dataDirectory: string): readonly string[] {
+  try {
+    return readdirSync(folderOf(dataDirectory));
+  } catch {
+    return [];
+  }
 }
 
 function readRecord(file: string): ProcessRecord | undefined {
@@ -61,22 +88,17 @@ function isRecord(value: unknown): value is ProcessRecord {
  * the names of the ended processes.
  */
 export async function endOrphans(dataDirectory: string, only?: string): Promise<readonly string[]> {
-  let files: readonly string[];
-  try {
-    files = readdirSync(folderOf(dataDirectory));
-  } catch {
-    return [];
-  }
   const ended = await Promise.all(
-    files
+    filesOf(dataDirectory)
       .filter((file) => only === undefined || file === `${only}.json`)
       .map(async (file) => {
         const path = join(folderOf(dataDirectory), file);
         const record = readRecord(path);
-        const wasRunning = record !== undefined && isAlive(record);
+        const name = basename(file, '.json');
+        const wasRunning = record !== undefined && isAlive(record) && belongsTo(dataDirectory, name, record);
         if (wasRunning) await endProcess(record, record.stopSignal);
         rmSync(path, { force: true });
-        return wasRunning ? [file.replace(/\.json$/, '')] : [];
+        return wasRunning ? [name] : [];
       }),
   );
   return ended.flat();

@@ -16,6 +16,7 @@ import {
   realpathSync,
   rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +30,8 @@ import {
   isLock,
   LocalStackError,
   lockHolder,
-  removeExternalCluster,
+  markFolder,
+  refuseLinksOfCopy,
   returnToOwner,
   tryLock,
 } from '@seatlog/local-stack';
@@ -105,10 +107,12 @@ export class StackFolder {
    * same number of brokers.
    */
   async prepare(brokers: number, fresh: boolean): Promise<void> {
+    // What follows would otherwise delete files where a link leads.
+    if (fresh) removeLinks(this.#dataDirectory);
+    else refuseLinksOfCopy(this.#dataDirectory);
     await endOrphans(this.#dataDirectory);
     await endOrphanedServer(clusterOf(this.#dataDirectory));
     if (fresh) {
-      await removeExternalCluster(this.#dataDirectory);
       for (const name of readdirSync(this.#dataDirectory)) {
         if (name !== LOCK && !SYSTEM_FILES.includes(name))
           rmSync(join(this.#dataDirectory, name), { recursive: true, force: true });
@@ -124,6 +128,7 @@ export class StackFolder {
         { hint: 'Use another data directory, or start fresh, which deletes the data.' },
       );
     }
+    markFolder(this.#dataDirectory);
   }
 
   /**
@@ -141,8 +146,9 @@ export class StackFolder {
       {
         hint:
           'Put that folder back, or set DATABASE_URL if the database is on another server. Releases up to 0.11.0 may have ' +
-          'kept it in /var/tmp/seatlog-postgres-data-*. If it is lost, restore a backup with --restore, or delete the ' +
-          'remaining data with --fresh.',
+          'kept it in /var/tmp/seatlog-postgres-data-*. If it is lost, restore a backup with --restore. Without a backup, ' +
+          'add --rebuild to your usual options: it rebuilds the orders from the log, without the names and addresses of ' +
+          'the buyers. --fresh deletes the log too.',
       },
     );
   }
@@ -156,6 +162,11 @@ export class StackFolder {
     writeFileSync(file, secret, { mode: 0o600 });
     return secret;
   }
+}
+
+function removeLinks(folder: string): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isSymbolicLink()) unlinkSync(join(folder, entry.name));
 }
 
 /** Returns the valid fields of the marker, and none if there is no marker. */

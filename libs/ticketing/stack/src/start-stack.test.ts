@@ -1,6 +1,17 @@
 // @module-tag long
 import { execFileSync } from 'node:child_process';
-import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  cpSync,
+  symlinkSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { acquireLock, processStartTime, query } from '@seatlog/local-stack';
@@ -88,6 +99,29 @@ describe('startStack', () => {
     expect(databaseWorks).toBe(true);
   });
 
+  it.each([
+    ['a copy', false, false, 'aborted by the test'],
+    ['a fresh copy', false, true, 'aborted by the test'],
+    ['a copy with links to its files', true, false, 'is a copy'],
+    ['a fresh copy with links to its files', true, true, 'aborted by the test'],
+  ])('keeps running when %s is started', async (_, hasLinks, fresh, outcome) => {
+    const [original, copy] = [join(folderOfTest(), 'stack'), join(folderOfTest(), 'copy')];
+    const seed: StackSteps['seed'] = async ({ databaseUrl }) => {
+      const pids = pidsIn(original);
+      await query(databaseUrl, 'CHECKPOINT');
+      cpSync(original, copy, { recursive: true });
+      for (const name of hasLinks ? ['postgres', 'processes'] : []) {
+        rmSync(join(copy, name), { recursive: true });
+        symlinkSync(join(original, name), join(copy, name));
+      }
+      await expect(startStack({ ...withSteps(copy, {}), fresh })).rejects.toThrow(outcome);
+      expect(pidsIn(original).filter(processStartTime)).toEqual(pids);
+      expect(existsSync(join(original, 'postgres/postmaster.pid'))).toBe(true);
+      throw new Error('the original is unchanged');
+    };
+    await expect(startStack(withSteps(original, { seed }))).rejects.toThrow('the original is unchanged');
+  });
+
   it('respects the lock that release 0.1.0 keeps beside the folder', async () => {
     const dataDirectory = join(folderOfTest(), 'stack');
     const lock = await acquireLock(`${dataDirectory}.lock`, 0, 'the folder');
@@ -130,7 +164,7 @@ describe('startStack', () => {
     it('starts nothing if the log has orders, also if a failed copy has left an empty folder', async () => {
       const folder = folderWithLog('an order');
       await expect(startStack(withSteps(folder, {}))).rejects.toMatchObject({ code: 'DATABASE_MISSING' });
-      expect(readdirSync(folder)).toEqual(['broker-1', 'layout.json']);
+      expect(readdirSync(folder)).toEqual(['broker-1', 'folder-inode', 'layout.json']);
       mkdirSync(join(folder, 'postgres'));
       await expect(startStack(withSteps(folder, {}))).rejects.toMatchObject({ code: 'DATABASE_MISSING' });
     });
@@ -152,6 +186,9 @@ describe('startStack', () => {
       onTestFinished(() => rmSync(externalPathOf(folder), { recursive: true, force: true }));
       execFileSync('mv', [join(folder, 'postgres'), externalPathOf(folder)]);
       await expect(visit('SELECT FROM kept')).rejects.toThrow('aborted by the test');
+      rmSync(join(folder, 'postgres'), { recursive: true });
+      await expect(startStack({ ...withSteps(folder, {}), fresh: true })).rejects.toThrow('aborted by the test');
+      expect(existsSync(join(externalPathOf(folder), 'PG_VERSION'))).toBe(true);
     });
 
     it.each([
@@ -233,7 +270,7 @@ describe('startStack', () => {
 });
 
 describe('stack file', () => {
-  it('is found while its owner is running', () => {
+  it('is found while its owner is running, but not in a copy', () => {
     const folder = folderOfTest();
     const endpoints = {
       databaseUrl: 'postgres://x',
@@ -250,6 +287,9 @@ describe('stack file', () => {
     writeStackFile(folder, { endpoints, processes: { redis: 5 } });
     expect(readRunningStack(folder)).toMatchObject({ endpoints, owner: { pid: process.pid } });
     const file = join(folder, 'stack.json');
+    const copy = folderOfTest();
+    cpSync(file, join(copy, 'stack.json'));
+    expect(readRunningStack(copy)).toBeUndefined();
     writeFileSync(file, readFileSync(file, 'utf8').replace(/"startTime": "[^"]+"/, '"startTime": "earlier"'));
     expect(readRunningStack(folder)).toBeUndefined();
   });

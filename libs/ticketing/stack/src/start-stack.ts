@@ -16,6 +16,7 @@ import type { Simulated } from '@seatlog/view-contracts';
 import {
   adoptExternalCluster,
   combinedNodes,
+  findExternalCluster,
   freePort,
   layoutDirectory,
   LocalStackError,
@@ -58,10 +59,13 @@ export async function startStack(options: StackOptions): Promise<Stack> {
   };
   try {
     signal?.throwIfAborted();
+    const report = (detail: string): void => options.onProgress?.({ step: 'PostgreSQL', state: 'started', detail });
+    const kept = fresh ? findExternalCluster(dataDirectory) : undefined;
+    if (kept !== undefined)
+      report(`the database of an earlier release in ${kept} is outside the data folder, so it stays`);
     await folder.prepare(brokers, fresh);
     const { external, restores = false } = options;
     if (external?.databaseUrl === undefined) {
-      const report = (detail: string): void => options.onProgress?.({ step: 'PostgreSQL', state: 'started', detail });
       await adoptExternalCluster(dataDirectory, report);
       if (!restores) folder.checkDatabase(external?.brokers !== undefined);
     }

@@ -13,6 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { endProcess } from '../end-process.ts';
+import { worksIn } from '../folder-identity.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { commandLineOf, identityOf } from '../process-identity.ts';
 import { saveTemplate, templateOf } from './cluster-template.ts';
@@ -132,7 +133,8 @@ export async function endOrphanedServer(cluster: string): Promise<void> {
   }
   const identity = Number.isInteger(pid) && pid > 1 ? identityOf(pid) : undefined;
   const command = identity === undefined ? '' : commandLineOf(pid);
-  const isOurs = command.includes('postgres') && command.includes(cluster);
+  const namesCluster = [` -D ${cluster} `, `=${cluster} `].some((argument) => command.includes(argument));
+  const isOurs = command.includes('postgres') && (worksIn(pid, [cluster]) ?? namesCluster);
   if (identity !== undefined && isOurs) await endProcess(identity, 'SIGINT');
   rmSync(file, { force: true });
 }

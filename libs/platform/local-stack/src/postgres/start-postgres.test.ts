@@ -18,12 +18,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { commandLineOf, processStartTime } from '../process-identity.ts';
 import { startSleeper } from '../testing/sleeper.ts';
 import { folderOfTest } from '../testing.ts';
-import {
-  adoptExternalCluster,
-  externalPathOf,
-  findExternalCluster,
-  removeExternalCluster,
-} from './external-clusters.ts';
+import { adoptExternalCluster, externalPathOf, findExternalCluster } from './external-clusters.ts';
 import { copyCluster } from './postgres-cluster.ts';
 import { query, startPostgres } from './start-postgres.ts';
 import { changeOwner, NOBODY } from './unprivileged-user.ts';
@@ -223,30 +218,33 @@ describe('a database that release 0.11.0 keeps in /var/tmp', { tags: 'root' }, (
     expect(externalPathOf('/root/seatlog/.data/3-nodes')).toBe('/var/tmp/seatlog-postgres-data-69364ede49458ddf');
   });
 
-  it('is moved into its data directory', async () => {
+  it('is copied into its data directory, and stays', async () => {
     const { dataDirectory, external } = await folderOfRelease();
     rmSync(join(dataDirectory, 'broker-1.properties'));
     expect(await adoptAndVisit(dataDirectory)).toBe(2);
-    expect(existsSync(external)).toBe(false);
+    expect(existsSync(external)).toBe(true);
     expect(await visit(dataDirectory)).toBe(3);
   });
 
-  it('is found after a rename, even if a new data directory has used and wiped the former path', async () => {
+  it('is found after a rename, even if a new data directory has used the former path', async () => {
     const { dataDirectory } = await folderOfRelease();
     renameSync(dataDirectory, `${dataDirectory}-renamed`);
     expect(await adoptAndVisit(dataDirectory)).toBe(1);
-    await removeExternalCluster(dataDirectory);
     expect(await adoptAndVisit(`${dataDirectory}-renamed`)).toBe(2);
   });
 
   it('belongs to the original, and not to a copy of its data directory', async () => {
-    const { dataDirectory, external } = await folderOfRelease();
+    const { dataDirectory } = await folderOfRelease();
     cpSync(dataDirectory, `${dataDirectory}-copy`, { recursive: true });
     expect(findExternalCluster(`${dataDirectory}-copy`)).toBeUndefined();
-    await removeExternalCluster(`${dataDirectory}-copy`);
-    expect(existsSync(external)).toBe(true);
-    await removeExternalCluster(dataDirectory);
-    expect(existsSync(external)).toBe(false);
+  });
+
+  it('is still there for a renamed original after its copy has started', async () => {
+    const { dataDirectory } = await folderOfRelease();
+    cpSync(dataDirectory, `${dataDirectory}-copy`, { recursive: true });
+    renameSync(dataDirectory, `${dataDirectory}-renamed`);
+    expect(await adoptAndVisit(`${dataDirectory}-copy`)).toBe(2);
+    expect(await adoptAndVisit(`${dataDirectory}-renamed`)).toBe(2);
   });
 
   it('is reported and kept if the data directory has a database too', async () => {
