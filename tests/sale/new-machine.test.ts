@@ -1,6 +1,6 @@
 // @module-tag long
-/** A demo starts from a backup and its secret alone. Requires built apps (npm run build). */
-import { readFileSync } from 'node:fs';
+/** A demo starts from a backup and its secret alone, or from its log alone. Requires built apps (npm run build). */
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { waitUntilIdle } from '@seatlog/audit';
 import { folderOfTest } from '@seatlog/local-stack/testing';
@@ -56,4 +56,24 @@ it('T22: keeps the sold seats of a backup on a new machine, and admits their tic
   expect(readFileSync(join(data, 'token-secret'), 'utf8')).toBe(process.env['TOKEN_SECRET']);
   await second.stop();
   expect(await refusal()).toContain('has orders already');
+});
+
+it('rebuilds a lost database from the log with the option that its refusal names', { timeout: 600_000 }, async () => {
+  const data = join(folderOfTest(), 'demo');
+  vi.stubEnv('WARM_UP_ORDERS', '0').stubEnv('WAITING_ROOM', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const first = await startDemo(data);
+  const statusPath = String((await first.buy('C-6-1')).body['statusUrl']);
+  await untilStatus(`${first.api}${statusPath}`, 'CONFIRMED');
+  const [code] = await ticketCodesOf(`${first.api}${statusPath}`);
+  await waitUntilIdle(first.endpoints);
+  await first.stop();
+  rmSync(join(data, 'postgres'), { recursive: true });
+
+  expect((await runCommand(CLI, [...DEMO, data])).output).toContain('--rebuild');
+  const second = await startDemo(data, '--rebuild');
+  expect((await runCommand(CLI, ['recover', '--data', data])).output).toContain('✓ no violations');
+  await untilStatus(`${second.api}${statusPath}`, 'CONFIRMED');
+  expect([(await second.buy('C-6-1')).status, (await second.buy('C-6-2')).status]).toEqual([409, 202]);
+  expect(await scan(second.endpoints, EVENT, code, 'first-scan')).toBe('ADMITTED');
 });

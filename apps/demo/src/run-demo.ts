@@ -34,6 +34,7 @@ export interface DemoOptions extends Omit<SettingFlags, 'eventIds'> {
   readonly partitions?: number | undefined;
   readonly ownEvents?: TicketingOptions['ownEvents'];
   readonly restore?: TicketingOptions['restore'];
+  readonly rebuild?: TicketingOptions['rebuild'];
   readonly data?: string | undefined;
   /** A setting of the simulated payment provider. */
   readonly providerLatency?: number | undefined;
@@ -83,6 +84,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
     restore: options.restore,
+    rebuild: options.rebuild,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0 },
     ...stage?.stackOptions,
     appEnvironment: {

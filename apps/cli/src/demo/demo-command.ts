@@ -20,6 +20,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
     .option('--fresh', 'first delete the data of earlier runs (always the case with --smoke)')
     .option('--restore <file>', 'start a new demo from this backup; set TOKEN_SECRET to the secret of its shop')
     .option('--accept <harms>', 'with --restore: go on despite these harms, as in `seatlog restore`', harmNames)
+    .option('--rebuild', 'if the database is lost and has no backup, rebuild its orders from the log')
     .option('--brokers <n>', 'number of brokers: 1, or 3 that replicate all topics', integer(1, 3), 3)
     .option('--apis <n>', 'number of booking API processes, up to 8; more than one needs Linux', integer(1), 1)
     .option('--workers <n>', 'number of reservation worker processes', integer(0), 1)
@@ -80,6 +81,8 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
         throw new UsageError('--smoke has fixed acks, min ISR, partitions and pace', 'use seatlog load to try others');
       if (smoke && (flags.key ?? flags.workPerSeat ?? flags.replicaDistance) !== undefined)
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');
+      if (flags.rebuild && (fresh || smoke))
+        throw new UsageError('--fresh and --smoke delete the log that --rebuild needs', 'use only --rebuild');
       const restore = restoreOf(context, flags);
       const simulated = await simulatedOf(flags);
       const ownEvents = flags.event && (await import('../events/run-events.ts')).readFiles(context, flags.event);

@@ -64,7 +64,7 @@ export interface StackOptions {
   readonly dataDirectory?: string;
   /** Deletes existing data first. */
   readonly fresh?: boolean;
-  /** True if `steps.seed` restores a backup, so that the database may be missing. Default false. */
+  /** True if the database may be missing, because a backup or the log will fill a new one. Default false. */
   readonly restores?: boolean;
   /** Number of brokers to start. Default 1. */
   readonly brokers?: number;

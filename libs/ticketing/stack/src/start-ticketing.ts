@@ -33,15 +33,18 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
   readonly expectsCrowd?: boolean;
   /** Fills the database from a backup, before an event is applied or an app starts. */
   readonly restore?: StackSteps['seed'] | undefined;
+  /** If the database is missing or empty, the services fill a new one from the log. */
+  readonly rebuild?: boolean | undefined;
 }
 
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
-  const { events, ownEvents = [], partitions, expectsCrowd = false, restore, ...stack } = options;
+  const { events, ownEvents = [], partitions, expectsCrowd = false, restore, rebuild = false, ...stack } = options;
   await checkExternalServices(stack.external ?? {});
+  const restores = rebuild || restore !== undefined;
   let isNewDatabase = false;
   const started = await startStack({
     ...stack,
-    restores: restore !== undefined,
+    restores,
     appEnvironment: {
       // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
       WAITING_ROOM: 'off',
@@ -69,7 +72,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
       seed: async (endpoints, dataDirectory) => {
         const { databaseUrl, brokers } = endpoints;
         await restore?.(endpoints, dataDirectory);
-        const isNewShop = isNewDatabase && restore === undefined;
+        const isNewShop = isNewDatabase && !restores;
         if (isNewShop && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
         await putEventsOnSale(databaseUrl, ownEvents).catch((error: unknown) => {
           throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
