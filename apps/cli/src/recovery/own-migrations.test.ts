@@ -54,10 +54,10 @@ async function forkWith(files: readonly string[]) {
   addOwnMigrations(files, join(folder, 'migrations'));
   await migrate(url.href);
   return {
-    ...{ sql, user, database },
+    ...{ sql, user, database, folder },
     backUp: () => runSeatlog(['backup', join(folder, 'newer.dump')], { env }),
-    restore: (flag = '--yes') =>
-      runSeatlog(['restore', join(folder, 'older.dump'), flag, '--save-to', folder], { env }),
+    restore: (flag = '--yes', file = 'older.dump') =>
+      runSeatlog(['restore', join(folder, file), flag, '--save-to', folder], { env }),
     state: () =>
       sql(`SELECT name, cup, (SELECT count(*)::integer FROM crm.notes) AS notes,
         ARRAY(SELECT nspname::text FROM pg_namespace WHERE nspname ~ '^seatlog') AS copies FROM contacts`),
@@ -129,6 +129,22 @@ it('backs up and restores beside an extension with a table that the user may not
   expect(await backUp()).toMatchObject({ code: 0, stderr: expect.stringMatching(/leaves out .*: settings/) });
   expect(await restore()).toMatchObject({ code: 0, stdout: expect.stringContaining('To undo this') });
   expect(await state()).toMatchObject([{ name: 'Ann' }]);
+});
+
+it('keeps a backup of a database that is newer than the program, with the tables that it does not know', async () => {
+  const { sql, folder, backUp, restore } = await forkWith([
+    "CREATE TYPE size AS ENUM ('large'); CREATE TABLE cups (id serial, size size); INSERT INTO cups (size) VALUES ('large')",
+  ]);
+  await sql('CREATE TABLE of_the_administrator ()');
+  const [file, hidden] = [join(folder, 'migrations/own/9000-cups.sql'), join(folder, 'cups.sql')];
+  fs.renameSync(file, hidden);
+  const stderr = expect.stringMatching(/warning: the database has migration .*9000-cups[^]*: of_the_administrator\./);
+  expect(await backUp()).toMatchObject({ code: 0, stderr });
+
+  fs.renameSync(hidden, file);
+  await sql('DELETE FROM cups');
+  expect(await restore('--yes', 'newer.dump')).toMatchObject({ code: 0 });
+  expect(await sql('TABLE cups')).toEqual([{ id: 1, size: 'large' }]);
 });
 
 it('says why it cannot make a copy', async () => {

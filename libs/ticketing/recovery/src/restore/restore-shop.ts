@@ -8,7 +8,7 @@ import { fileDestination, fileIn, writeTo } from '../backup/backup-destination.t
 import type { Caller } from '../backup/caller.ts';
 import { readDump } from '../backup/dump-file.ts';
 import { PostgresPrograms, ProgramError } from '../backup/postgres-programs.ts';
-import { checkPgDump, dumpTables } from '../backup/take-backup.ts';
+import { checkPgDump, describeForDump, dumpTables } from '../backup/take-backup.ts';
 import { checkReplaceable, describeDatabase } from '../backup/target-database.ts';
 import { openBackup } from './backup-source.ts';
 import { type DumpToLoad, replaceTables, type Trial, tryDump } from './load-dump.ts';
@@ -187,7 +187,7 @@ async function savePresentTables(restore: Restore): Promise<string | null> {
   try {
     const file = await chooseUndoFile(restore);
     // An upgrade may have added tables since the plan was made.
-    const target = await describeDatabase(restore.shop.databaseUrl);
+    const target = await describeForDump(restore.shop.databaseUrl);
     await writeTo(fileDestination(file), (partial) => dumpTables(restore.programs, target, partial));
     return file;
   } catch (error) {
