@@ -100,6 +100,22 @@ describe('the set-up', () => {
     expect([code, JSON.stringify(log.at(-1))]).toEqual([1, expect.stringContaining('typo.yaml')]);
   });
 
+  it('rebuilds an empty database beside a log with orders, and warns of what only a backup has', async () => {
+    const warningsOf = async (databaseUrl: string) => {
+      const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: databaseUrl });
+      expect(code).toBe(0);
+      return log.filter(({ level }) => level === 'warn').map(({ msg }) => msg);
+    };
+    expect(await warningsOf(services.databaseUrl)).toEqual([]);
+    await using client = createClient({ brokers: broker.address });
+    await client.producer().send({ topic: 'reservation-events', value: 'order' });
+    expect(await warningsOf(services.databaseUrl)).toEqual([]);
+    const empty = await testServices();
+    onTestFinished(() => empty.stop());
+    const warning = expect.stringMatching(/names and addresses are missing; `seatlog restore FILE`/);
+    expect(await warningsOf(empty.databaseUrl)).toEqual([warning]);
+  });
+
   it('names the session that holds it up, and goes on when that has ended', async () => {
     await runSetUp(validEnvironment());
     const report = new pg.Client({ connectionString: services.databaseUrl, application_name: 'yearly-report' });

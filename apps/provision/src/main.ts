@@ -19,6 +19,7 @@ import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/serv
 import { configurationSchema } from './configuration.ts';
 import { checkOwnServers } from './own-servers.ts';
 import { ProgressWatch } from './progress-watch.ts';
+import { reportLostDatabase } from './report-lost-database.ts';
 import { staffLinks } from './staff-links.ts';
 import { ensureTokenSecret } from './token-secret.ts';
 import { retryWhileUnavailable } from './unavailable.ts';
@@ -78,6 +79,7 @@ try {
     ).then((versions) => logger.info({ versions }, 'database schema is up to date')),
     runStep('the topics', createTopics).then(() => logger.info('topics are ready')),
   ]);
+  await reportLostDatabase(database, BROKERS, logger);
   // After the migration, because the services of this release wait for that, and a bad file must not hold them up.
   const folder = configuration.EVENTS_FOLDER;
   const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];

@@ -9,7 +9,7 @@ import { checkCluster, type Finding } from './cluster-checks.ts';
 const NOTES = `
 With PUBLIC_SHOP=true or DATABASE_URL, it also runs the checks of a public shop, and tries
 the stores, the keys of the payment provider and the mail server. Give it the variables of all services.
-For that shop, or for the demo of these brokers, it names stuck work and dead letters.
+For that shop, or for the demo of these brokers, it names stuck work, dead letters and a lost database.
 It names each broker, store and service whose clock is off by more than 2 s.`;
 const MARKS = { ok: '✓', warning: '!', failed: '✗' } as const;
 const RETRY_INTERVAL_MS = 1000;
@@ -32,11 +32,13 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       const isClusterHealthy = isHealthy(findings);
       const { checkShop } = await import('./shop-checks.ts');
       findings.push(...(await abortable(checkShop(context.terminal.env), context.terminal.signal)));
+      const { checkLostDatabase } = await import('./database-checks.ts');
+      const ofDatabase = isClusterHealthy ? await abortable(checkLostDatabase(context), context.terminal.signal) : [];
       const { checkWork } = await import('./work-checks.ts');
       const ofWork = await abortable(checkWork(context, isClusterHealthy), context.terminal.signal);
       const { checkClocks } = await import('./clock-checks.ts');
       const ofClocks = await abortable(checkClocks(context, isClusterHealthy), context.terminal.signal);
-      findings.push(...ofWork, ...ofClocks);
+      findings.push(...ofDatabase, ...ofWork, ...ofClocks);
       const healthy = isHealthy(findings);
       const lines = findings.flatMap(({ status, message, hint }) => [
         `${MARKS[status]} ${message}`,
@@ -45,6 +47,7 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       await context.result('doctor', { healthy, findings }, lines);
       if (!isClusterHealthy)
         throw new OperationError('the cluster is not healthy', 'if it is still starting, add --wait 60');
+      if (!isHealthy(ofDatabase)) throw new OperationError('the database is lost', 'follow the hints above');
       if (!isHealthy(ofWork)) throw new OperationError('work of the shop is stuck', 'follow the hints above');
       if (!isHealthy(ofClocks)) throw new OperationError('a clock of the shop is wrong', 'follow the hints above');
       if (!healthy) throw new OperationError('the shop is not ready for the public', 'follow the hints above');

@@ -16,11 +16,17 @@ import type { Context } from '../context.ts';
 import { checkPartitions } from './partition-checks.ts';
 import { withDatabase } from '../shop-database.ts';
 
-/** Checks the shop of DATABASE_URL, else the demo whose brokers the command uses. Returns nothing without either. */
-export async function checkWork(context: Context, isClusterHealthy: boolean): Promise<Finding[]> {
-  const databaseUrl =
+/** Returns DATABASE_URL, else the database of the demo whose brokers the command uses. */
+export function databaseUrlOf(context: Context): string | undefined {
+  return (
     context.terminal.env['DATABASE_URL'] ||
-    findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl;
+    findDemoOfBrokers(context.properties().get('bootstrap.servers') ?? '')?.endpoints.databaseUrl
+  );
+}
+
+/** Returns nothing without a database. */
+export async function checkWork(context: Context, isClusterHealthy: boolean): Promise<Finding[]> {
+  const databaseUrl = databaseUrlOf(context);
   if (databaseUrl === undefined) return [];
   let isReplaying = false;
   const findings = await withDatabase({ databaseUrl }, async (database) => {

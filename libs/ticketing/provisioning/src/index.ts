@@ -11,6 +11,7 @@ export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-
 export { summarizeEvent } from './events/event-changes.ts';
 export { demoEvent, EventRefusedError, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
+export { findLostDatabase } from './lost-database.ts';
 export { concurrentIndexesOf } from './migrating/concurrent-indexes.ts';
 export { applyPending, migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrating/migrate.ts';
 export { END_WITH_CLIENT, type MigrationSession, openMigrationSession } from './migrating/migration-session.ts';
