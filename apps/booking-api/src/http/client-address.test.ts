@@ -26,7 +26,7 @@ it.each([
 });
 
 it('refuses a request whose connection was reset, unless a proxy has named its client', () => {
-  const pipe = new AddressPipe({ CLIENT_ADDRESS_HEADER: 'x-forwarded-for' });
+  const pipe = new AddressPipe({ CLIENT_ADDRESS_HEADER: 'x-forwarded-for' }, { observe: () => {} });
   expect(pipe.transform({ ip: undefined, headers: { 'x-forwarded-for': '192.0.2.1' } })).toBe('192.0.2.1');
   expect(() => pipe.transform({ ip: undefined, headers: {} })).toThrow(
     expect.objectContaining({ code: 'REQUEST_TIMEOUT' }),

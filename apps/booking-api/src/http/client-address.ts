@@ -8,6 +8,7 @@ import { hasBearerSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
+import { SharedAddresses } from '../session/shared-addresses.ts';
 
 interface Source {
   /** undefined once the client has reset the connection. */
@@ -24,6 +25,7 @@ export class AddressPipe implements PipeTransform<Source, string> {
   constructor(
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER' | 'OPERATOR_SECRET'>,
+    @Inject(SharedAddresses) private readonly shared: Pick<SharedAddresses, 'observe'>,
   ) {}
 
   transform({ ip, headers }: Source): string {
@@ -37,7 +39,9 @@ export class AddressPipe implements PipeTransform<Source, string> {
     const address = (forwarded !== undefined && lastAddress(forwarded.toString())) || ip;
     // Nobody waits for the response, and a request without an address would evade the limits.
     if (address === undefined) throw new BookingProblem('REQUEST_TIMEOUT', 'The connection is closed');
-    return toNetwork(address);
+    const network = toNetwork(address);
+    this.shared.observe(network, headers);
+    return network;
   }
 }
 

@@ -3,10 +3,11 @@ import { SessionOrdersController } from './session-orders.controller.ts';
 import { SessionOrdersService } from './session-orders.service.ts';
 import { SessionController } from './session.controller.ts';
 import { SessionService } from './session.service.ts';
+import { SharedAddresses } from './shared-addresses.ts';
 
 @Module({
   controllers: [SessionController, SessionOrdersController],
-  providers: [SessionService, SessionOrdersService],
-  exports: [SessionService],
+  providers: [SessionService, SessionOrdersService, SharedAddresses],
+  exports: [SessionService, SharedAddresses],
 })
 export class SessionModule {}

@@ -95,7 +95,8 @@ export const SETTING_CHECKS: readonly PublicCheck[] = [
     find: (settings) => limitsOff(SEAT_LIMITS, settings),
   },
   {
-    title: 'the booking API learns the address of each client',
+    title:
+      'CLIENT_ADDRESS_HEADER is set; only the log of the booking API can show whether buyers still share an address',
     services: ['booking-api'],
     find: ({ CLIENT_ADDRESS_HEADER }) =>
       faultIf(
