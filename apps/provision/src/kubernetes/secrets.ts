@@ -4,6 +4,21 @@ import type { KubernetesApi } from './kubernetes-api.ts';
 
 type Values = Readonly<Record<string, string>>;
 
+/** With a new value, the services could not log in to an existing database, or would refuse its tickets. */
+const KEYS_OF_DATABASE = ['POSTGRES_PASSWORD', 'TOKEN_SECRET'];
+const TRIAL_KEYS = [...KEYS_OF_DATABASE, 'REDIS_PASSWORD', 'OPERATOR_SECRET', 'DOOR_SECRET'];
+const DATABASE_CLAIM = 'persistentvolumeclaims/data-postgres-0';
+/** An annotation of that claim, so that it is deleted together with the data. */
+const HAS_SECRET = 'seatlog/has-secret';
+
+interface Claim {
+  readonly metadata: { readonly annotations?: Values };
+}
+
+interface Pod {
+  readonly status?: { readonly phase?: string };
+}
+
 const generate = (): string => randomBytes(32).toString('hex');
 
 async function readSecret(api: KubernetesApi, name: string): Promise<Values | null> {
@@ -13,11 +28,15 @@ async function readSecret(api: KubernetesApi, name: string): Promise<Values | nu
   return Object.fromEntries(entries.map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]));
 }
 
-/** Adds the keys that the secret `ticketing` lacks. An operator who restores a backup brings only TOKEN_SECRET. */
+/**
+ * Adds the keys that the secret `ticketing` lacks. An operator who restores a backup brings only TOKEN_SECRET. Throws if
+ * an existing database depends on a missing key.
+ */
 export async function ensureTrialSecret(api: KubernetesApi): Promise<void> {
   const stored = await readSecret(api, 'ticketing');
-  const keys = ['POSTGRES_PASSWORD', 'REDIS_PASSWORD', 'TOKEN_SECRET', 'OPERATOR_SECRET', 'DOOR_SECRET'];
-  const values = { ...Object.fromEntries(keys.map((key) => [key, generate()])), ...stored };
+  const lost = KEYS_OF_DATABASE.filter((key) => stored?.[key] === undefined);
+  if (lost.length > 0 && (await hasDatabase(api))) throw lostSecretError(lost);
+  const values = { ...Object.fromEntries(TRIAL_KEYS.map((key) => [key, generate()])), ...stored };
   const stringData = {
     DATABASE_URL: `postgres://seatlog:${encodeURIComponent(values['POSTGRES_PASSWORD'] ?? '')}@postgres/seatlog`,
     REDIS_URL: `redis://:${encodeURIComponent(values['REDIS_PASSWORD'] ?? '')}@redis:6379`,
@@ -25,6 +44,25 @@ export async function ensureTrialSecret(api: KubernetesApi): Promise<void> {
   };
   if (stored === null) await api('POST', 'secrets', { metadata: { name: 'ticketing' }, stringData });
   else await api('PATCH', 'secrets/ticketing', { stringData });
+  if ((await api<Claim>('GET', DATABASE_CLAIM)) !== null)
+    await api('PATCH', DATABASE_CLAIM, { metadata: { annotations: { [HAS_SECRET]: 'true' } } });
+}
+
+/** The claim of a trial of release 0.12.0 has no annotation, but PostgreSQL cannot have started without the secret. */
+async function hasDatabase(api: KubernetesApi): Promise<boolean> {
+  const claim = await api<Claim>('GET', DATABASE_CLAIM);
+  if (claim?.metadata.annotations?.[HAS_SECRET] !== undefined) return true;
+  return (await api<Pod>('GET', 'pods/postgres-0'))?.status?.phase === 'Running';
+}
+
+function lostSecretError(keys: readonly string[]): Error {
+  const read = `kubectl exec deploy/seatlog -- printenv | grep -E '^(${TRIAL_KEYS.join('|')})=' >ticketing.env`;
+  const store = 'kubectl create secret generic ticketing --from-env-file ticketing.env';
+  return new Error(
+    `The secret ticketing is missing or lacks ${keys.join(' and ')}, but the database exists. New values would lock the services out, or make all tickets invalid, so none were generated. ` +
+      `Restart no pod, because the running ones still have the values. Save them with \`${read}\`. ` +
+      `Then delete what is left of the secret, and run \`${store}\`. See docs/kubernetes.md#a-lost-volume-or-secret.`,
+  );
 }
 
 /** Returns the password of a Kafka user. Its secret has the user's name, and the same keys as one of Strimzi. */
