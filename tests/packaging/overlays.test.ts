@@ -11,6 +11,7 @@ interface Ingress {
 }
 
 const NOT_SERVICES = ['gateway', 'provision', 'seatlog'];
+const WITH_TWO_PODS = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'refund-notifier'];
 const rendered = new Map();
 const render = (folder: string): Promise<Overlay> =>
   rendered.get(folder) ?? rendered.set(folder, Overlay.render(folder)).get(folder);
@@ -25,6 +26,23 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
       expect(overlay.containerOf(metadata.name).command?.at(-1)).toContain(`apps/${appOf(metadata.name)}/`);
       expect(spec).toMatchObject({ selector: { matchLabels: { 'app.kubernetes.io/name': metadata.name } } });
       expect(spec.replicas).toBe(metadata.name === 'payment-simulator' ? 1 : undefined);
+    }
+  });
+
+  it('lets no job of the sale depend on one node or zone', async () => {
+    const overlay = await render(folder);
+    const specOf = (name: string) => overlay.all('Deployment').find(({ metadata }) => metadata.name === name)?.spec;
+    expect(overlay.all('Role')[0]).toHaveProperty('rules.1.resourceNames', WITH_TWO_PODS);
+    expect(specOf('provision')).toMatchObject({ strategy: { type: 'RollingUpdate' } });
+    for (const name of [...WITH_TWO_PODS, 'provision'])
+      expect(specOf(name)).toHaveProperty('template.spec.tolerations.0.tolerationSeconds', 10);
+    const matchLabelKeys = ['app.kubernetes.io/name', 'pod-template-hash'];
+    const inZones = [{ podAffinityTerm: { topologyKey: 'topology.kubernetes.io/zone', matchLabelKeys } }];
+    for (const name of WITH_TWO_PODS) {
+      expect(specOf(name)?.template.spec).toMatchObject({
+        topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname', maxSkew: 1, matchLabelKeys }],
+        affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: inZones } },
+      });
     }
   });
 
@@ -58,8 +76,7 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
 it('a trial needs only the secret that it generates, and leaves one of two cores to the cluster', async () => {
   const workloads = (await render('trial')).all('Deployment', 'StatefulSet');
   const containers = workloads.flatMap(({ metadata, spec }) => {
-    const pods =
-      spec.replicas ?? (['booking-api', 'reservation-worker', 'seat-projector'].includes(metadata.name) ? 2 : 1);
+    const pods = spec.replicas ?? (WITH_TWO_PODS.includes(metadata.name) ? 2 : 1);
     return Array.from({ length: pods }, () => spec.template.spec.containers[0]);
   });
   const references = containers.flatMap(({ env = [] }) =>
@@ -69,6 +86,26 @@ it('a trial needs only the secret that it generates, and leaves one of two cores
   expect(containers.reduce((sum, { resources }) => sum + Number.parseInt(resources.requests.cpu, 10), 0)).toBeLessThan(
     1000,
   );
+});
+
+it("a trial uses no name of a broker that could be a public domain, and follows an overlay's namespace", async () => {
+  const overlay = await render('trial');
+  const configured = overlay
+    .all('ConfigMap')
+    .flatMap(({ metadata, data = {} }) =>
+      Object.keys(data).flatMap((key) => (/\.broker\b/.test(data[key]!) ? { map: metadata.name, key } : [])),
+    );
+  for (const { metadata, spec } of overlay.all('Deployment', 'StatefulSet')) {
+    if (['gateway', 'payment-simulator', 'postgres', 'redis'].includes(metadata.name)) continue;
+    const [container] = spec.template.spec.containers;
+    const [text, names] = [JSON.stringify(container), container.env?.map(({ name }) => name) ?? []];
+    expect(text).not.toMatch(/\.broker(?!\.\$\(?POD_NAMESPACE\)?\.svc:)/);
+    // Kubernetes fills in only the variables that stand earlier in the list.
+    const later = names.slice(names.indexOf('POD_NAMESPACE') + 1);
+    expect(later).toEqual(
+      expect.arrayContaining(configured.flatMap(({ map, key }) => (text.includes(map) ? key : []))),
+    );
+  }
 });
 
 it('a public shop publishes the routes of buyers under one name, and none that the Caddyfile hides', async () => {

@@ -33,6 +33,15 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app.kubernetes.io/name: broker }
+      # Not a second constraint, because the scheduler would then ignore both on nodes that have no zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: { app.kubernetes.io/name: broker }
       containers:
         - name: broker
           image: seatlog-broker
@@ -40,7 +49,9 @@ spec:
             - configMapRef: { name: broker }
           env:
             - name: KAFKA_NODE_ID
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+            - name: POD_NAMESPACE
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             - name: KAFKA_ADVERTISED_LISTENERS
               value: CLIENT://broker-$(KAFKA_NODE_ID).broker:9092,INTERNAL://broker-$(KAFKA_NODE_ID).broker:9094
           ports:
@@ -70,7 +81,7 @@ spec:
                   - |
                     for node in 0 1 2; do
                       ((node == KAFKA_NODE_ID)) && continue
-                      until timeout 3 bash health-check.sh "http://broker-$node.broker:9404/readyz"; do sleep 1; done
+                      until timeout 3 bash health-check.sh "http://broker-$node.broker.$POD_NAMESPACE.svc:9404/readyz"; do sleep 1; done
                     done
           resources:
             requests: { cpu: 500m, memory: 512Mi }
@@ -81,12 +92,17 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/seatlog/broker }
+  # The defaults are written out, because `apply --server-side` would otherwise report a conflict with `apply`.
   volumeClaimTemplates:
-    - metadata: { name: data }
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: data }
       spec:
+        volumeMode: Filesystem
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 20Gi }
+      status: { phase: Pending }
 ---
 apiVersion: v1
 kind: Service

@@ -5,6 +5,8 @@ metadata:
   name: shop
   labels: { app.kubernetes.io/name: shop, app.kubernetes.io/part-of: seatlog }
 spec:
+  # Name the class of your ingress controller, unless `kubectl get ingressclass` shows a default one.
+  # ingressClassName: traefik
   tls:
     - { hosts: [from-shop-url], secretName: shop-tls }
   rules:
@@ -12,7 +14,8 @@ spec:
       http:
         paths:
           - { path: /, pathType: Exact, backend: { service: { name: booking-api, port: { name: http } } } }
-          - { path: /shop.json, pathType: Exact, backend: { service: { name: booking-api, port: { name: http } } } }
+          # Some releases of ingress-nginx refuse a dot in an Exact path.
+          - { path: /shop.json, pathType: ImplementationSpecific, backend: { service: { name: booking-api, port: { name: http } } } }
           - { path: /docs-json, pathType: Exact, backend: { service: { name: booking-api, port: { name: http } } } }
           - { path: /admission, pathType: Prefix, backend: { service: { name: booking-api, port: { name: http } } } }
           - { path: /assets, pathType: Prefix, backend: { service: { name: booking-api, port: { name: http } } } }

@@ -16,7 +16,7 @@ configMapGenerator:
       - HTTP_HOST=0.0.0.0
       - HTTP_PORT=8080
       - PAYMENT_SIMULATOR_URL=http://payment-simulator
-      # The ingress must set this header.
+      # Its last entry must be the buyer's address. See docs/kubernetes.md#the-ingress-controller.
       - CLIENT_ADDRESS_HEADER=x-forwarded-for
       - MAX_HELD_SEATS_PER_ADDRESS=48
       - MAX_DRAWN_PLACES_PER_ADDRESS=8
@@ -32,4 +32,8 @@ patches:
     target: { kind: Deployment|Job }
   - path: server.patch.yaml
     target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (provision,seatlog)' }
+  - path: lost-node.patch.yaml
+    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (payment-simulator,seatlog)' }
+  - path: spread.patch.yaml
+    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (payment-simulator,provision,seatlog)' }
   - path: exceptions.patch.yaml

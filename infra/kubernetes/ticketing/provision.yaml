@@ -7,7 +7,9 @@ metadata:
   labels: { app.kubernetes.io/name: provision }
 spec:
   replicas: 1
-  strategy: { type: Recreate }
+  # The old pod is stopped first. Unlike with Recreate, the new one does not wait for its end, which a dead node never
+  # reports. A lock in the database keeps two migrations apart.
+  strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }
   selector:
     matchLabels: { app.kubernetes.io/name: provision }
   template:
@@ -73,11 +75,11 @@ metadata:
 rules:
   - apiGroups: [apps]
     resources: [deployments]
-    resourceNames: [booking-api, reservation-worker, seat-projector]
+    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, refund-notifier]
     verbs: [get]
   - apiGroups: [apps]
     resources: [deployments/scale]
-    resourceNames: [booking-api, reservation-worker, seat-projector]
+    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, refund-notifier]
     verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

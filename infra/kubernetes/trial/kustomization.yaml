@@ -9,6 +9,7 @@ images:
   - { name: seatlog-broker, newTag: 0.13.0 }
   - { name: seatlog-tools, newTag: 0.13.0 }
   # The simulated provider and the gateway have one pod each, so a new image here interrupts the sale for some seconds.
+  # To upgrade during a sale, keep this tag as it was, and raise it afterwards.
   - { name: single-pods, newName: seatlog-ticketing, newTag: 0.13.0 }
 configMapGenerator:
   - name: ticketing
@@ -17,11 +18,17 @@ configMapGenerator:
 patches:
   - path: service.patch.yaml
     target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (gateway,provision)' }
+  - path: broker-names.patch.yaml
+    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (gateway,payment-simulator)' }
   - path: exceptions.patch.yaml
-  # The set-up generates the secret `ticketing`.
+  # The set-up generates the secret `ticketing`, unless PostgreSQL has started with an earlier one.
   - target: { kind: Deployment, name: provision }
     patch: |
       - { op: add, path: /spec/template/spec/initContainers/0/args/-, value: secret }
   - target: { kind: Role, name: provision }
     patch: |
       - { op: add, path: /rules/-, value: { apiGroups: [''], resources: [secrets], verbs: [get, create, patch] } }
+      - { op: add, path: /rules/-, value: { apiGroups: [''], resources: [pods], resourceNames: [postgres-0], verbs: [get] } }
+      - op: add
+        path: /rules/-
+        value: { apiGroups: [''], resources: [persistentvolumeclaims], resourceNames: [data-postgres-0], verbs: [get, patch] }

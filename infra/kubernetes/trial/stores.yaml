@@ -41,12 +41,17 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/postgresql }
+  # The defaults are written out, because `apply --server-side` would otherwise report a conflict with `apply`.
   volumeClaimTemplates:
-    - metadata: { name: data }
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: data }
       spec:
+        volumeMode: Filesystem
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
+      status: { phase: Pending }
 ---
 apiVersion: v1
 kind: Service
@@ -94,12 +99,17 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+  # The defaults are written out, because `apply --server-side` would otherwise report a conflict with `apply`.
   volumeClaimTemplates:
-    - metadata: { name: data }
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: data }
       spec:
+        volumeMode: Filesystem
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 5Gi }
+      status: { phase: Pending }
 ---
 apiVersion: v1
 kind: Service

@@ -1,7 +1,7 @@
 import type { KubernetesApi } from './kubernetes-api.ts';
 
-/** Buyers wait for these services, so each needs a second pod that serves while the first one is replaced. */
-const SERVICES = ['booking-api', 'reservation-worker', 'seat-projector'];
+/** Each order needs these services, so each has a second pod that works on when the first one or its node is lost. */
+const SERVICES = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'refund-notifier'];
 
 interface Deployment {
   readonly metadata: {

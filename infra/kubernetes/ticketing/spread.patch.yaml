@@ -1,0 +1,24 @@
+# The pods of a service prefer different nodes and zones. Only those of the same template count, because otherwise the
+# old pods of an upgrade could push both new ones onto one node.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: all
+spec:
+  template:
+    spec:
+      # server.patch.yaml has the other fields of this constraint.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [app.kubernetes.io/name, pod-template-hash]
+      # Not a second constraint, because the scheduler would then ignore both on nodes that have no zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: { app.kubernetes.io/part-of: seatlog }
+                matchLabelKeys: [app.kubernetes.io/name, pod-template-hash]
