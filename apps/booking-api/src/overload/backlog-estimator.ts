@@ -6,7 +6,8 @@
  * buyers, and a few records that have just arrived in a quiet shop would seem to need seconds.
  *
  * The rate is measured from one commit to a later one. A slow worker commits only every few seconds, so the samples in
- * between say nothing about it, and neither does the last commit before a stall.
+ * between say nothing about it, and neither does the last commit before a stall. Nor do the commits of workers that keep up
+ * while the partitions of a lost worker wait for their takeover, because that too is only the rate of the buyers.
  */
 export interface BacklogSample {
   /** Milliseconds of a monotonic clock. */
@@ -15,6 +16,8 @@ export interface BacklogSample {
   readonly committed: number;
   /** Sum of the end offsets of all partitions. */
   readonly end: number;
+  /** The terms of both sums, in the order of the partitions. Without them, the topic counts as one partition. */
+  readonly partitions?: readonly { readonly offset: number; readonly end: number }[];
 }
 
 /** Number of commits over which the rate is measured. */
@@ -23,7 +26,7 @@ const STALLED_MS = 3000;
 
 export class BacklogEstimator {
   #last: BacklogSample | null = null;
-  /** Since the group fell behind: the latest samples that showed progress. */
+  /** Since the group fell behind: the latest samples that showed progress of a worker with a backlog. */
   #commits: readonly BacklogSample[] = [];
   /** Null unless the group is behind. */
   #progressAt: number | null = null;
@@ -35,7 +38,7 @@ export class BacklogEstimator {
       this.#commits = [];
       this.#progressAt = null;
     } else if (sample.committed > last.committed) {
-      this.#commits = [...this.#commits, sample].slice(-RATE_SAMPLES);
+      if (hasBusyWorker(last, sample)) this.#commits = [...this.#commits, sample].slice(-RATE_SAMPLES);
       this.#progressAt = sample.at;
     } else this.#progressAt ??= last.at;
   }
@@ -64,4 +67,13 @@ export class BacklogEstimator {
     if (first === undefined || latest === undefined || latest.committed <= first.committed) return null;
     return (latest.committed - first.committed) / (latest.at - first.at);
   }
+}
+
+/** Whether a partition has advanced, but not to the end that it had in the previous sample. */
+function hasBusyWorker({ partitions: previous }: BacklogSample, { partitions }: BacklogSample): boolean {
+  if (previous === undefined || partitions === undefined) return true;
+  return previous.some((before, index) => {
+    const offset = partitions[index]?.offset ?? 0;
+    return before.offset < offset && offset < before.end;
+  });
 }

@@ -126,6 +126,7 @@ export class BacklogService implements OnApplicationBootstrap, OnApplicationShut
       at,
       committed: sum(positions.map(({ offset }) => offset)),
       end: sum(positions.map(({ end }) => end)),
+      partitions: positions,
     });
     this.#sampledAt = at;
   }

@@ -98,6 +98,22 @@ describe('backlog estimate', () => {
     expect(estimator.drainMs(3000)).toBeCloseTo(3000);
   });
 
+  it.each([
+    ['keeps up', 0, 0],
+    ['is behind too', 100, 1_000_000],
+  ])('during a takeover, uses the rate of the other worker only if it has a backlog (it %s)', (_, backlog, drainMs) => {
+    const estimator = new BacklogEstimator();
+    for (let second = 0; second <= 15; second += 1) {
+      const offset = Math.floor(second / 5);
+      const [lost, other] = [
+        { offset: 0, end: 100 },
+        { offset, end: backlog + offset },
+      ];
+      estimator.add({ at: second * 1000, committed: offset, end: lost.end + other.end, partitions: [lost, other] });
+    }
+    expect(estimator.drainMs(15_000)).toBeCloseTo(drainMs);
+  });
+
   it('grows while the worker is stalled, and recovers when it makes progress', () => {
     const estimator = new BacklogEstimator();
     estimator.add({ at: 0, committed: 0, end: 0 });
