@@ -5,7 +5,7 @@ import { Shutdown } from '@seatlog/service/nest';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LinkRequestsService } from './link-requests.service.ts';
 import { MailDeliveryService } from './mail-delivery.service.ts';
-import { MailServer } from './mail-server.ts';
+import { MailServer, outcomeOfFailure } from './mail-server.ts';
 
 const { pass, after } = useVirtualTime();
 const logger = createLogger({ service: 'test', level: 'silent' });
@@ -37,7 +37,10 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   }));
   const all = [...due];
   const mails = {
-    claim: vi.fn(async (limit: number) => ({ due: due.splice(0, limit), postponed: 0 })),
+    claim: vi.fn(async (limit: number | 'probe') => ({
+      due: due.splice(0, limit === 'probe' ? 1 : limit),
+      postponed: 0,
+    })),
     readBackgrounds: async (orderIds: string[]) => orderIds.map(() => ({ mails: all.slice(0, 1), payment: null })),
     renew: vi.fn().mockResolvedValue(undefined),
     saveOutcomes: vi.fn(),
@@ -73,7 +76,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     return pass(ms);
   };
   const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map((each) => ({ ...each, messageId: undefined }));
-  return { mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, giveWay };
+  return { due, mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, giveWay };
 }
 type Delivery = ReturnType<typeof deliveryOf>;
 
@@ -176,6 +179,35 @@ it('sends the next mail as soon as one has ended', async () => {
   send.mockImplementation(after(100, SENT));
   await run(300);
   expect(outcomes()).toHaveLength(11);
+});
+
+it.each([5, 240, 7200])(
+  'F74: tests a server that fails for %i s with single mails, and then sends all',
+  async (seconds) => {
+    const { run, send, mails, due, outcomes } = deliveryOf(Array.from({ length: 100 }, () => LINKS));
+    const all = new Map(due.map((mail) => [mail.messageId, mail]));
+    mails.saveOutcomes.mockImplementation((saved: { messageId: string; delayMs?: number }[]) => {
+      for (const { messageId, delayMs } of saved) if (delayMs) setTimeout(() => due.push(all.get(messageId)!), delayMs);
+    });
+    send.mockImplementation(async (_, { attempts }) => outcomeOfFailure(OUTAGE, attempts, false));
+    await run(1000 * seconds);
+    // Ten were in flight, and the first pauses are shorter.
+    expect(send.mock.calls.length).toBeLessThanOrEqual(10 + 5 + seconds / 10);
+    send.mockResolvedValue(SENT);
+    await pass(12_000);
+    expect(outcomes().filter(({ status }) => status === 'SENT')).toHaveLength(100);
+  },
+);
+
+it('F74: keeps the mails of a test event while the server fails', async () => {
+  const { run, send, due, readOrders, outcomes } = deliveryOf([LINKS]);
+  const [mail] = due;
+  send.mockResolvedValue(outcomeOfFailure(OUTAGE, 1, false));
+  await run(10);
+  readOrders.mockResolvedValue([{ ...order, event: { ...event, test: true } }]);
+  due.push(...Array.from({ length: 20 }, (_, index) => ({ ...mail!, mailId: index + 1 })));
+  await pass(2000);
+  expect(outcomes().filter(({ status }) => status === 'KEPT')).toHaveLength(20);
 });
 
 it('polls ten times quickly after a mail has had to wait for its capture', async () => {

@@ -23,14 +23,14 @@ import { RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import type { MailMessage } from '@seatlog/contracts';
-import { errorMessage, retry, systemSleep } from '@seatlog/runtime';
+import { backoffMs, errorMessage, retry, systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, Counter, type Logger, Progress, Registry, type Round, toReason } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { MailConfiguration } from './configuration.ts';
 import type { Order, Shop } from './content.ts';
 import { countMail, type MailLimits } from './mail-limits.ts';
 import { MailRedis } from './mail-redis.service.ts';
-import { CONNECTIONS, delayAfter, MailServer } from './mail-server.ts';
+import { CONNECTIONS, delayAfter, MailServer, MAX_OUTAGE_DELAY_MS } from './mail-server.ts';
 import { writeMessage } from './messages.ts';
 import { isEnding } from './news.ts';
 
@@ -72,6 +72,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     return outcomes;
   });
   #quickPolls = 0;
+  /** During an outage of the mail server, one mail at a time tests it. Its first response lets all others follow. */
+  #outage: { probes: number; nextProbeAt: number } | null = null;
 
   constructor(
     private readonly mails: MailRepository,
@@ -135,9 +137,14 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
 
   async #startDeliveries(round: Round): Promise<number> {
     const free = (this.#server === null ? MAX_IN_FLIGHT : IN_FLIGHT_WITH_SERVER) - this.#deliveries.size;
-    if (free === 0 || !(await this.#maySend(round))) return 0;
+    const outage = this.#outage;
+    if (free === 0 || performance.now() < (outage?.nextProbeAt ?? 0) || !(await this.#maySend(round))) return 0;
     return this.#claims.run(async (limit) => {
-      const { due, postponed } = await this.mails.claim(Math.min(limit, free), LEASE_MS, [...this.#deliveries.keys()]);
+      const ownIds = [...this.#deliveries.keys()];
+      const { due, postponed } = await this.mails.claim(outage ? 'probe' : Math.min(limit, free), LEASE_MS, ownIds);
+      if (outage !== null && due.length > 0) {
+        outage.nextProbeAt = performance.now() + backoffMs(outage.probes++, POLL_INTERVAL_MS, MAX_OUTAGE_DELAY_MS);
+      }
       if (postponed > 0) this.#quickPolls = QUICK_POLLS.count;
       for (const mail of due) {
         const delivery = this.#deliver(mail).finally(() => {
@@ -205,6 +212,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
       this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot deliver mail, retrying after its lease');
       outcome = { status: 'DUE', error: errorMessage(error), delayMs: LEASE_MS };
     }
+    // This mail has not tested the server, so the next one may.
+    if (this.#outage !== null && ['KEPT', 'SKIPPED'].includes(outcome.status)) this.#outage.nextProbeAt = 0;
     if (outcome.status === 'DUE') this.#progress.fail(outcome.error, outcome.delayMs);
     else this.#progress.finish();
   }
@@ -250,6 +259,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     const refusal = await countMail(await this.redis.mailCounts(), this.#limits, mail, order);
     if (refusal !== null) return { status: 'FAILED', error: refusal };
     const outcome = await server.send(message, mail);
+    this.#outage = 'isOutage' in outcome ? (this.#outage ?? { probes: 0, nextProbeAt: 0 }) : null;
     if (outcome.status !== 'SENT') return outcome;
     await Promise.all([sent.add(messageId), schedule !== null && sent.saveSchedule(orderId, schedule)]).catch(
       (error: unknown) =>

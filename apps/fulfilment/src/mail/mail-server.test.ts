@@ -1,27 +1,26 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
-import { type AddressInfo, createConnection } from 'node:net';
+import { type AddressInfo, createConnection, Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { delayAfter, isFinal, MailServer } from './mail-server.ts';
+import { delayAfter, MailServer, outcomeOfFailure } from './mail-server.ts';
 
-async function connect(handlers: SMTPServerOptions, minSilenceMs = 600_000, minSetupSilenceMs = 600_000) {
+/** Long enough for a server that responds, also on a busy machine. */
+const SHORT_LIMIT = 'greetingTimeout=4000';
+const mailTo = (name: string) => ({ to: `${name}@example.org`, text: 'Tickets', attachments: [] }) as never;
+
+async function connect(handlers: SMTPServerOptions, query = 'greetingTimeout=600000') {
   const options = { disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 1 };
   const smtp = new SMTPServer({ ...options, ...handlers }).on('error', () => {});
   const socket = smtp.listen(0, '127.0.0.1');
   await once(socket, 'listening');
   onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
-  const server = new MailServer(
-    `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`,
-    'shop@example.org',
-    minSilenceMs,
-    minSetupSilenceMs,
-  );
+  const { port } = socket.address() as AddressInfo;
+  const server = new MailServer(`smtp://127.0.0.1:${port}?${query}`, 'shop@example.org');
   onTestFinished(() => server.close(0));
   const send = async (name: string): Promise<string> => {
-    const message = { to: `${name}@example.org`, text: 'Tickets', attachments: [] };
-    return (await server.send(message as never, { messageId: name, attempts: 1 } as never)).status;
+    return (await server.send(mailTo(name), { messageId: name, attempts: 1 } as never)).status;
   };
   return { smtp, server, send };
 }
@@ -34,6 +33,8 @@ const refusal = (command: string, response: string) => ({
 
 it.each([
   ['MAIL FROM', '550 no'],
+  ['RCPT TO', '421 closing'],
+  ['DATA', '451 4.3.0 Error: queue file write error'],
   ['RCPT TO', '530 5.7.0 Must issue a STARTTLS command first'],
   ['RCPT TO', '553 5.7.1 <tickets@example.org>: Sender address rejected: not owned by user shop'],
   ['RCPT TO', '450 4.1.8 Domain not found'],
@@ -52,7 +53,8 @@ it.each([
   ['DATA', '454 Throttling failure: Daily message quota exceeded'],
   ['DATA', '554 Message rejected: Sending paused for this account.'],
 ])('E10: never gives up if the response to %s is about the shop: %s', (command, response) => {
-  expect(isFinal(refusal(command, response), 1000)).toBe(false);
+  const outcome = outcomeOfFailure(refusal(command, response), 1000, command === 'DATA');
+  expect(outcome).toMatchObject({ status: 'DUE', delayMs: 10_000, isOutage: true });
 });
 
 it.each([
@@ -62,7 +64,7 @@ it.each([
   ['RCPT TO', '550 5.4.1 Recipient address rejected: Access denied'],
   ['DATA', '552 5.3.4 Message too big'],
 ])('E10: gives up if the response to %s is about this mail: %s', (command, response) => {
-  expect(isFinal(refusal(command, response), 1)).toBe(true);
+  expect(outcomeOfFailure(refusal(command, response), 1, false).status).toBe('FAILED');
 });
 
 it.each([
@@ -73,7 +75,15 @@ it.each([
   [refusal('RCPT TO', '452 full'), 100, true],
   [refusal('RCPT TO', '550 no sender.a@a.auth.example'), 1, true],
 ])('E10: gives up a postponed mail after a day, and none in an outage: %j, attempt %i', (error, attempts, expected) => {
-  expect(isFinal(error, attempts)).toBe(expected);
+  expect(outcomeOfFailure(error, attempts, false).status).toBe(expected ? 'FAILED' : 'DUE');
+});
+
+it('E10: does not repeat a text quickly that the server may have delivered', () => {
+  expect(outcomeOfFailure(new Error('reset'), 1000, true)).toEqual({ status: 'DUE', error: 'reset', delayMs: 900_000 });
+});
+
+it('E10: names the cause if all addresses of the host fail', () => {
+  expect(outcomeOfFailure(new AggregateError([new Error('refused')]), 1, false)).toMatchObject({ error: 'refused' });
 });
 
 // Only Linux has a second loopback address.
@@ -145,7 +155,7 @@ it.each([1, 10])(
         onMailFrom: (_address, { id }, done) => (silent.includes(id) ? undefined : done()),
         onData: (stream, { id }, done) => void stream.resume().on('end', () => done(null, `mail ${used.push(id)}`)),
       },
-      100,
+      SHORT_LIMIT,
     );
     const sendMany = (length: number) => Promise.all(Array.from({ length }, (_, index) => send(`fan${index}`)));
     await sendMany(5);
@@ -155,36 +165,52 @@ it.each([1, 10])(
   },
 );
 
-it('E10: gives up one connection that is silent before the envelope, and waits for a slow greeting on the next', async () => {
-  const greetings: (() => void)[] = [];
-  const { send } = await connect({ onConnect: (_session, done) => void greetings.push(done) }, 600_000, 2000);
-  const outcome = send('anna');
-  await expect.poll(() => greetings, { timeout: 60_000 }).toHaveLength(2);
-  greetings[1]?.();
-  expect(await outcome).toBe('SENT');
+it.each([1, 2])('E10, F74: tries a second connection, and then reports an outage, if %i are silent', async (silent) => {
+  let connections = 0;
+  const onConnect: SMTPServerOptions['onConnect'] = (_session, done) => (++connections > silent ? done() : undefined);
+  const { server } = await connect({ onConnect }, SHORT_LIMIT);
+  expect(await server.send(mailTo('anna'), { messageId: 'anna', attempts: 50 } as never)).toEqual(
+    silent === 1
+      ? { status: 'SENT' }
+      : { status: 'DUE', error: expect.stringContaining('greetingTimeout'), delayMs: 10_000, isOutage: true },
+  );
+  expect(connections).toBe(2);
 });
 
-it('E10: waits for a server that is slow before or after the text, and sends each text once', async () => {
+it.each([
+  ['', 5],
+  ['&maxConnections=2', 2],
+  ['&maxConnections=20', 5],
+])('E10: waits for a server that is slow after the text, with no further connection: %j', async (query, limit) => {
   const texts: (() => void)[] = [];
-  const envelopes: (() => void)[] = [];
+  let connections = 0;
   const { send } = await connect(
     {
-      onRcptTo: ({ address }, _session, done) => (address.startsWith('before') ? void envelopes.push(done) : done()),
+      onConnect: (_session, done) => done(void connections++),
       onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)),
     },
-    100,
+    SHORT_LIMIT + query,
   );
-  const untilLength = (list: readonly unknown[], length: number) =>
-    expect.poll(() => list, { timeout: 60_000 }).toHaveLength(length);
-  const outcomes = [send('after')];
-  await untilLength(texts, 1);
-  // When a mail comes over its second connection, the time for silence has passed for the earlier mails too.
-  for (const count of [1, 2]) {
-    outcomes.push(send(`before${count}`));
-    await untilLength(envelopes, 2 * count);
-  }
-  for (const respond of envelopes) respond();
-  await untilLength(texts, 3);
+  const outcomes = Array.from({ length: 2 * limit }, (_, index) => send(`fan${index}`));
+  await expect.poll(() => texts).toHaveLength(limit);
+  // When this mail has failed, the short limit has passed for the others too.
+  expect(await (await connect({ onConnect: () => {} }, SHORT_LIMIT)).send('clock')).toBe('DUE');
+  for (const respond of texts.splice(0)) respond();
+  await expect.poll(() => texts).toHaveLength(limit);
   for (const respond of texts) respond();
-  expect([await Promise.all(outcomes), texts.length]).toEqual([['SENT', 'SENT', 'SENT'], 3]);
+  expect([await Promise.all(outcomes), connections]).toEqual([outcomes.map(() => 'SENT'), limit]);
+});
+
+it('E10: speaks plain SMTP on port 465 if the scheme says so', async () => {
+  const { smtp } = await connect({});
+  const { port } = smtp.server.address() as AddressInfo;
+  const server = new MailServer('smtp://127.0.0.1:465', 'shop@example.org');
+  onTestFinished(() => server.close(0));
+  // Only root may listen on that port.
+  const open = Socket.prototype.connect as (this: Socket, ...args: unknown[]) => Socket;
+  using redirect = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket) {
+    return open.call(this, port, '127.0.0.1');
+  });
+  expect(await server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never)).toEqual({ status: 'SENT' });
+  expect(redirect.mock.calls.flat(2)).toContainEqual(expect.objectContaining({ port: 465 }));
 });

@@ -4,28 +4,19 @@ import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
 import { backoffMs, type Cancel, errorMessage, peerTimers } from '@seatlog/runtime';
 import type { MailMessage } from '@seatlog/contracts';
-import { createTransport, type Transporter } from 'nodemailer';
+import { createTransport, type SendMailOptions, type Transporter } from 'nodemailer';
+import { type ConnectionUrlOptions, parseConnectionUrl } from 'nodemailer/lib/shared';
 
 export const CONNECTIONS = 5;
-/**
- * RFC 5321, 4.5.3.2. A server may have delivered a mail whose response the sender did not wait for. Nodemailer counts the
- * greeting against `connectionTimeout` too.
- */
-const TIMEOUTS = { connectionTimeout: 5 * 60_000, greetingTimeout: 5 * 60_000, socketTimeout: 10 * 60_000 };
-/** The time to reach the host, and that after which its next address is tried. */
-const CONNECT_TIMEOUTS = { timeout: 20_000, autoSelectFamilyAttemptTimeout: 2000 };
-/**
- * A connection counts as silent if the server has not asked for the text of a mail within this time, or within twice the
- * time that it took for the last one. The server has nothing of the mail then, so it can go over a new connection.
- */
-const MIN_SILENCE_MS = 10_000;
-/**
- * The same for the time until a mail has a connection that is logged in. It is longer, because it includes the wait for a
- * place in the pool, and because some servers delay their greeting on purpose.
- */
-const MIN_SETUP_SILENCE_MS = 28_000;
+/** The limit until the server asks for the text. It has nothing of the mail before that, so a retry is safe. */
+const BEFORE_TEXT_MS = 20_000;
+/** The limit after that (RFC 5321, 4.5.3.2). A server may have delivered a mail whose response nobody waited for. */
+const AFTER_TEXT_MS = 10 * 60_000;
+const TIMEOUTS = { connectionTimeout: AFTER_TEXT_MS, socketTimeout: AFTER_TEXT_MS, socketCloseTimeout: 0 };
+const NEXT_ADDRESS_MS = 2000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
+export const MAX_OUTAGE_DELAY_MS = 10_000;
 /** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
 const MAX_ATTEMPTS = 100;
 const AUTHENTICATION_REQUIRED = 530;
@@ -36,19 +27,13 @@ const AUTHENTICATION_REQUIRED = 530;
 const ABOUT_THE_SHOP = [
   /\b[45]\.1\.[78]\b/,
   /\bsender\b|\bfrom address|send ?as|not verified|not authorized to perform/i,
+  // The server is shutting down, or its own system has failed.
+  /^421\b|^4\d\d[ -]4\.3\./,
   // A quota of the shop's account. That of a recipient's mailbox has other words.
   /(?:sending|relay|submission|daily|hourly|monthly)[ \w]{0,20}(?:limit|quota)|sending (?:rate|paused|suspended)|\bthrottl/i,
   /\bauth(?:enticat\w+)?\b|\bclient host\b|\bhelo\b/i,
   /\brelay(?:ing)? (?:access |is )?(?:denied|not )|\bto relay\b/i,
 ];
-
-/** What Nodemailer has read from the URL. */
-interface Endpoint {
-  readonly host?: string | undefined;
-  readonly port?: number | string | undefined;
-  readonly secure?: boolean | undefined;
-  readonly localAddress?: string | undefined;
-}
 
 interface SmtpError {
   readonly code?: string;
@@ -68,45 +53,47 @@ const UNCONFIRMED: MailOutcome = {
 interface Transfer {
   /** Whether the server may have the end of the text, after which the mail cannot be taken back. */
   isHandedOver: boolean;
-  /** Whether the mail has left the queue of its pool. */
-  hasConnection: boolean;
-  /** Aborts when the connection is silent. That happens once per transfer, because the server may only be slow. */
-  readonly silence: AbortController;
   cancelTimer?: Cancel;
   readonly resolve: (outcome: MailOutcome) => void;
 }
 
 /** Sends by SMTP, and decides from a failure whether and when to retry. */
 export class MailServer {
-  readonly #url: string;
-  readonly #minSilenceMs: number;
-  readonly #minSetupSilenceMs: number;
+  readonly #options: ConnectionUrlOptions;
   readonly #from: string;
+  readonly #beforeTextMs: number;
   /** By the header Message-ID. */
   readonly #transfers = new Map<string, Transfer>();
-  #pool: Transporter;
-  /** How long the server took to ask for the text of the last mail. */
-  #lastEnvelopeMs = 0;
+  /** The connections without a mail, and the mails without a connection. Each connects when it is first used. */
+  #free: Transporter[];
+  readonly #waiting: ((connection: Transporter) => void)[] = [];
   #isClosed = false;
 
-  constructor(url: string, from: string, minSilenceMs = MIN_SILENCE_MS, minSetupSilenceMs = MIN_SETUP_SILENCE_MS) {
-    this.#url = url;
+  constructor(url: string, from: string) {
+    // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
+    // refuses. A `name` in the URL takes precedence.
+    const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(from)?.[1] ?? '');
+    const { greetingTimeout, maxConnections, ...options } = parseConnectionUrl(url);
+    // Nodemailer would use TLS on port 465, whatever the scheme.
+    this.#options = { name, ...TIMEOUTS, ...options, secure: new URL(url).protocol === 'smtps:' };
     this.#from = from;
-    this.#minSilenceMs = minSilenceMs;
-    this.#minSetupSilenceMs = minSetupSilenceMs;
-    this.#pool = this.#openPool();
+    this.#beforeTextMs = Number(greetingTimeout) || BEFORE_TEXT_MS;
+    // Each connection would have the whole `rateLimit` for itself.
+    const length = 'rateLimit' in options ? 1 : Math.min(Number(maxConnections) || CONNECTIONS, CONNECTIONS);
+    this.#free = Array.from({ length }, () => this.#newConnection());
   }
 
   send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
     if (this.#isClosed) return Promise.resolve(NOT_SENT);
     // The same in every attempt, so that mail programs can drop a duplicate.
     const id = `<${messageId}@seatlog>`;
+    const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
     const { promise, resolve } = Promise.withResolvers<MailOutcome>();
-    const transfer: Transfer = { isHandedOver: false, hasConnection: false, silence: new AbortController(), resolve };
+    const transfer: Transfer = { isHandedOver: false, resolve };
     this.#transfers.set(id, transfer);
-    this.#transmit(message, id, transfer).then(
+    this.#transmit({ ...message, from: this.#from, messageId: id, attachments }, transfer, false).then(
       () => resolve({ status: 'SENT' }),
-      (cause: unknown) => resolve(outcomeOfFailure(cause, attempts)),
+      (cause: unknown) => resolve(outcomeOfFailure(cause, attempts, transfer.isHandedOver)),
     );
     return promise.finally(() => {
       transfer.cancelTimer?.();
@@ -121,99 +108,87 @@ export class MailServer {
       if (isHandedOver) setTimeout(() => resolve(UNCONFIRMED), timeoutMs).unref();
       else resolve(NOT_SENT);
     }
-    this.#pool.close();
+    for (const connection of this.#free) connection.close();
   }
 
-  #openPool(): Transporter {
-    // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
-    // refuses. A `name` in the URL takes precedence.
-    const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(this.#from)?.[1] ?? '');
-    const options = { url: this.#url, name, getSocket, maxConnections: CONNECTIONS, ...TIMEOUTS };
-    const pool = createTransport({ ...options, pool: true });
-    pool.use('stream', ({ message }, done) => {
-      // The pool calls this function when the mail has a connection, before it sends the envelope.
-      message.processFunc((text) => {
-        const transfer = this.#transfers.get(message.messageId());
-        if (transfer !== undefined) {
-          transfer.hasConnection = true;
-          this.#watchSilence(transfer, pool, this.#minSilenceMs);
-        }
-        return Readable.from(this.#handOver(transfer, text, performance.now()), { objectMode: false });
-      });
-      done();
+  /** A mail whose connection is silent gets one more try, because a new connection often works. */
+  async #transmit(mail: SendMailOptions, transfer: Transfer, isLastTry: boolean): Promise<void> {
+    const connection = this.#free.pop() ?? (await new Promise<Transporter>((resolve) => this.#waiting.push(resolve)));
+    let isSilent = false;
+    transfer.cancelTimer = peerTimers.schedule(this.#beforeTextMs, () => {
+      isSilent = true;
+      // The idle connections are probably silent too.
+      for (const each of [connection, ...this.#free]) each.close({ force: true });
+      this.#free = this.#free.map(() => this.#newConnection());
     });
-    return pool;
+    try {
+      return void (await connection.sendMail(mail));
+    } catch (error) {
+      if (!isSilent || this.#isClosed) throw error;
+    } finally {
+      this.#release(isSilent ? this.#newConnection() : connection);
+    }
+    if (!isLastTry) return this.#transmit(mail, transfer, true);
+    throw new Error(`The mail server has not responded within ${this.#beforeTextMs} ms (greetingTimeout in SMTP_URL)`);
   }
 
-  #watchSilence(transfer: Transfer, pool: Transporter, minMs: number): void {
-    transfer.cancelTimer?.();
-    if (transfer.silence.signal.aborted) return;
-    transfer.cancelTimer = peerTimers.schedule(Math.max(minMs, 2 * this.#lastEnvelopeMs), () => {
-      transfer.silence.abort();
-      if (pool !== this.#pool) return;
-      // The idle connections are probably silent too. The busy ones finish their mails.
-      pool.close();
-      this.#pool = this.#openPool();
+  #release(connection: Transporter): void {
+    if (this.#isClosed) connection.close();
+    else if (this.#waiting.length > 0) this.#waiting.shift()?.(connection);
+    else this.#free.push(connection);
+  }
+
+  /** A pool of one, because only a pool keeps its connection open for the next mail. */
+  #newConnection(): Transporter {
+    const options = { ...this.#options, getSocket, greetingTimeout: AFTER_TEXT_MS, maxConnections: 1 };
+    return createTransport({ ...options, pool: true }).use('stream', ({ message }, done) => {
+      const transfer = this.#transfers.get(message.messageId());
+      message.processFunc((text) => Readable.from(this.#handOver(transfer, text), { objectMode: false }));
+      done();
     });
   }
 
   /** Runs when the server asks for the text. A server discards a text that does not end. */
-  async *#handOver(transfer: Transfer | undefined, text: AsyncIterable<unknown>, envelopeAt: number): AsyncGenerator {
+  async *#handOver(transfer: Transfer | undefined, text: AsyncIterable<unknown>): AsyncGenerator {
     transfer?.cancelTimer?.();
-    this.#lastEnvelopeMs = performance.now() - envelopeAt;
     yield* text;
     if (this.#isClosed) throw new Error('The service is stopping');
     if (transfer !== undefined) transfer.isHandedOver = true;
   }
-
-  async #transmit(message: MailMessage, messageId: string, transfer: Transfer): Promise<void> {
-    const pool = this.#pool;
-    const signal = transfer.silence.signal.aborted ? undefined : transfer.silence.signal;
-    const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
-    transfer.hasConnection = false;
-    this.#watchSilence(transfer, pool, this.#minSetupSilenceMs);
-    try {
-      await pool.sendMail({ ...message, from: this.#from, messageId, attachments, signal });
-    } catch (error) {
-      const hasLostItsPool = pool !== this.#pool && !transfer.hasConnection;
-      if (this.#isClosed || !(signal?.aborted === true || hasLostItsPool)) throw error;
-      await this.#transmit(message, messageId, transfer);
-    }
-  }
 }
 
-/** Nodemailer would divide `connectionTimeout` among the addresses of the host, and wait minutes for one that is down. */
+/** Nodemailer would keep the addresses of a host for five minutes, and wait minutes for one that is down. */
 function getSocket(
-  { host, secure, port, localAddress }: Endpoint,
-  done: (error: Error | null, socket?: { connection: Socket }) => void,
+  { host, secure, port, localAddress }: ConnectionUrlOptions,
+  done: (error: null, socket: { connection: Socket }) => void,
 ): void {
-  const socket = connect({ host, port: Number(port) || (secure ? 465 : 587), localAddress, ...CONNECT_TIMEOUTS });
-  const giveUp = (): void => void socket.destroy(new Error('Connection timeout'));
-  // The error for several addresses has no message of its own.
-  const fail = (error: Error): void => done(error instanceof AggregateError ? (error.errors[0] as Error) : error);
-  socket.once('timeout', giveUp).once('error', fail);
-  socket.once('connect', () => {
-    socket.setTimeout(0).off('timeout', giveUp).off('error', fail);
-    done(null, { connection: socket });
-  });
+  const endpoint = { host, port: Number(port) || (secure ? 465 : 587), localAddress };
+  done(null, { connection: connect({ ...endpoint, autoSelectFamilyAttemptTimeout: NEXT_ADDRESS_MS }) });
 }
 
-function outcomeOfFailure(cause: unknown, attempts: number): MailOutcome {
-  const error = errorMessage(cause);
-  if (isFinal(cause as SmtpError, attempts)) return { status: 'FAILED', error };
-  return { status: 'DUE', error, delayMs: delayAfter(attempts) };
+/** Only a failure of this recipient or this text is final. Any other is an outage, which affects all mails. */
+export function outcomeOfFailure(cause: unknown, attempts: number, isHandedOver: boolean): MailOutcome {
+  // The error for several addresses has no message of its own.
+  const error = errorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
+  const { responseCode } = cause as SmtpError;
+  const delayMs = delayAfter(attempts);
+  // The server may have delivered it, so quick retries could flood the buyer with copies.
+  if (isHandedOver && responseCode === undefined) return { status: 'DUE', error, delayMs };
+  if (!isAboutTheMail(cause as SmtpError)) {
+    return { status: 'DUE', error, delayMs: Math.min(delayMs, MAX_OUTAGE_DELAY_MS), isOutage: true };
+  }
+  const isPostponed = responseCode !== undefined && responseCode < 500 && attempts < MAX_ATTEMPTS;
+  return isPostponed ? { status: 'DUE', error, delayMs } : { status: 'FAILED', error };
 }
 
 export function delayAfter(attempts: number): number {
   return backoffMs(attempts - 1, FIRST_DELAY_MS, MAX_DELAY_MS);
 }
 
-/** Only a failure of this recipient or this text is final. Any other affects all mails, until the operator mends it. */
-export function isFinal({ code, command, response = '', responseCode }: SmtpError, attempts: number): boolean {
+function isAboutTheMail({ code, command, response = '', responseCode }: SmtpError): boolean {
   if (responseCode === undefined) return code === 'EENVELOPE';
   if ((command !== 'RCPT TO' && command !== 'DATA') || responseCode === AUTHENTICATION_REQUIRED) return false;
   // A buyer chooses the words of an address.
   const words = response.replace(/\S*@\S*/g, '');
-  if (ABOUT_THE_SHOP.some((pattern) => pattern.test(words))) return false;
-  return responseCode >= 500 || attempts >= MAX_ATTEMPTS;
+  return !ABOUT_THE_SHOP.some((pattern) => pattern.test(words));
 }

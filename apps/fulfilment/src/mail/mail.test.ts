@@ -211,6 +211,20 @@ it('E10: gives nothing up while the server refuses the shop itself', async () =>
   await hasStatus(order, 'SENT');
 });
 
+it('F74: mails that seem to meet an outage keep no new one waiting, and use up no attempts', async () => {
+  const { order } = await buy('closing@example.org');
+  await hasError(order);
+  const ofOrder = sql`order_id = ${order.orderId}`;
+  await sql`
+    INSERT INTO mails (message_id, order_id, request, attempts, next_attempt_at)
+    SELECT gen_random_uuid(), order_id, '{"kind": "confirmation", "byOperator": true}', 99, '2000-01-01'
+    FROM mails, generate_series(1, 100) WHERE ${ofOrder}`.execute(stored.database);
+  onTestFinished(async () => void (await sql`DELETE FROM mails WHERE ${ofOrder}`.execute(stored.database)));
+  await hasStatus((await buy('anna@example.org')).order, 'SENT');
+  const tried = sql`SELECT FROM mails WHERE ${ofOrder} AND request ? 'byOperator' AND attempts = 3`;
+  await until(async () => (await tried.execute(stored.database)).rows.length > 0);
+});
+
 it('E10: keeps the mails of a test event in the mailbox', async () => {
   await changeEvent({ test: true });
   const { order, record } = await buy('anna@example.org');

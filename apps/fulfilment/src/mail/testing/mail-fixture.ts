@@ -132,7 +132,7 @@ export function useMailFixture(): void {
     received.length = 0;
     refusals.clear();
     // In every test, because an attempt can still be in flight when its own test ends.
-    refusals.set('bad@example.org', 452);
+    refusals.set('bad@example.org', 452).set('closing@example.org', 421);
     await changeEvent({ test: false, name: EVENT_NAME, time_zone: 'Europe/Berlin' });
   });
 }

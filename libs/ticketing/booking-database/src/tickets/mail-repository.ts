@@ -7,6 +7,7 @@ import type { BookingDatabase } from '../connection/database.ts';
 import { ageMs, fromNow } from '../connection/expressions.ts';
 import { isReplaying } from '../connection/replaying.ts';
 import { executeAlone } from '../connection/transaction.ts';
+import { STUCK_AFTER_ATTEMPTS } from '../health/stuck-work.ts';
 
 /** Older mails leave the mailbox. */
 const MAILBOX_SIZE = 100;
@@ -92,7 +93,8 @@ export type MailOutcome =
   | { readonly status: 'SENT' | 'SKIPPED' }
   | { readonly status: 'KEPT'; readonly message: MailMessage }
   | { readonly status: 'FAILED'; readonly error: string }
-  | { readonly status: 'DUE'; readonly error: string; readonly delayMs: number };
+  /** `isOutage` if the mail server would have failed any mail. Such attempts do not add up to giving this one up. */
+  | { readonly status: 'DUE'; readonly error: string; readonly delayMs: number; readonly isOutage?: true };
 
 /** It has the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
 export type SettledMail = MailOutcome & Pick<NewMail, 'messageId'>;
@@ -130,8 +132,13 @@ export class MailRepository {
    * the caller that is still sending it, which names it in `ownIds`.
    *
    * A mail that waits for a capture is put back, for longer the older it is. `savePayments` makes it due again.
+   *
+   * A `probe` is one mail that tests a failing server. It has the fewest attempts, so that mails which fail for a reason
+   * of their own cannot keep a new one waiting.
    */
-  async claim(limit: number, leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
+  async claim(limit: number | 'probe', leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
+    const order = sql`${isNotice}, next_attempt_at`;
+    const first = limit === 'probe' ? sql`ORDER BY attempts, ${order} LIMIT 1` : sql`ORDER BY ${order} LIMIT ${limit}`;
     const statement = sql<DueMail & { isWaiting: boolean }>`
       WITH due AS MATERIALIZED (
         SELECT id FROM mails AS mail
@@ -140,7 +147,7 @@ export class MailRepository {
             SELECT FROM (SELECT * FROM mails WHERE order_id = mail.order_id AND id < mail.id OFFSET 0) AS earlier
             WHERE status = 'DUE' AND (attempts > 0 OR next_attempt_at <= now()) OFFSET 0
           ))
-        ORDER BY ${isNotice}, next_attempt_at LIMIT ${limit} FOR UPDATE SKIP LOCKED
+        ${first} FOR UPDATE SKIP LOCKED
       ), checked AS MATERIALIZED (
         SELECT id, ${awaitsCapture} AS is_waiting FROM mails AS mail WHERE id = ANY(ARRAY(SELECT id FROM due))
       )
@@ -192,14 +199,16 @@ export class MailRepository {
     const messageIds = outcomes.map(({ messageId }) => messageId);
     const statement = sql`
       UPDATE mails SET status = outcome.status, error = outcome.error, message = outcome.message::jsonb,
-                       next_attempt_at = now() + delay_ms * interval '1 millisecond'
+                       next_attempt_at = now() + delay_ms * interval '1 millisecond',
+                       attempts = CASE WHEN is_outage THEN least(attempts, ${STUCK_AFTER_ATTEMPTS}) ELSE attempts END
       FROM unnest(
         ${messageIds}::uuid[],
         ${outcomes.map(({ status }) => status)}::text[],
         ${outcomes.map((each) => ('error' in each ? each.error.replaceAll('\0', '') : null))}::text[],
         ${outcomes.map((each) => ('message' in each ? JSON.stringify(each.message) : null))}::text[],
-        ${outcomes.map((each) => ('delayMs' in each ? each.delayMs : 0))}::float8[]
-      ) AS outcome (message_id, status, error, message, delay_ms)
+        ${outcomes.map((each) => ('delayMs' in each ? each.delayMs : 0))}::float8[],
+        ${outcomes.map((each) => 'isOutage' in each)}::boolean[]
+      ) AS outcome (message_id, status, error, message, delay_ms, is_outage)
       WHERE mails.message_id = outcome.message_id AND mails.message_id = ANY(${messageIds}::uuid[])`;
     await executeAlone(this.#database, statement);
     if (!outcomes.some(({ status }) => status === 'KEPT')) return;
