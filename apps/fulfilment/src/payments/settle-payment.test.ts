@@ -150,15 +150,25 @@ it.each<[keyof typeof states, string]>([
 it.each<[keyof typeof states, number, object, object]>([
   ['sold', 3, {}, { attempts: 0, dueInMs: null, error: null, mails: [] }],
   ['sold', 3, { capture: LOST }, { attempts: 4, dueInMs: 4000, error: 'lost', errorCode: null }],
-  ['sold', 20, { capture: LOST }, { dueInMs: 60_000 }],
+  ['sold', 7, { capture: LOST }, { attempts: 8, dueInMs: 20_000 }],
+  ['sold', 10_000, { find: LOST }, { dueInMs: 20_000 }],
+  // The next attempt has a new key only if the last call cannot arrive any more.
+  ['half', 6, { refund: LOST }, { attempts: 7, dueInMs: 20_000 }],
+  ['half', 7, { refund: LOST }, { attempts: 8, dueInMs: 70_000 }],
+  ['half', 7, { find: LOST }, { attempts: 7, dueInMs: 20_000 }],
+  ['half', 7, { find: null }, { attempts: 8, dueInMs: 70_000 }],
+  ['whole', 7, { refund: LOST }, { attempts: 8, dueInMs: 20_000 }],
   ['sold', 20, { find: null }, { dueInMs: 900_000, errorCode: 'PAYMENT_UNKNOWN' }],
   ['sold', 3, { find: new RateLimitedError(70) }, { attempts: 3, dueInMs: 70, error: null, isRateLimited: true }],
   ['ended', 0, { cancel: REFUSED }, { attempts: 1, error: 'The provider refuses to cancel the payment: no' }],
   ['ended', 1, { find: PAID }, { dueInMs: 0 }],
   ['half', 0, { refund: REFUSED, find: new RateLimitedError(70) }, { attempts: 1, mails: [{ orderId: 'o' }] }],
-])('P3: is due again when that can help: %s, after %i attempts, %o', async (state, attempts, responses, outcome) => {
-  expect(await step(state, { attempts }, responses)).toMatchObject(outcome);
-});
+])(
+  'P3, F74: is due again when that can help: %s, after %i attempts, %o',
+  async (state, attempts, responses, outcome) => {
+    expect(await step(state, { attempts }, responses)).toMatchObject(outcome);
+  },
+);
 
 it.each([
   [0, 1000],

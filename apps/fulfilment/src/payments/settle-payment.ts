@@ -17,13 +17,16 @@ import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { toReason } from '@seatlog/service';
 
 const FIRST_PAUSE_MS = 500;
-export const MAX_PAUSE_MS = 60_000;
+/** Short, because the payments of an outage wait this long after its end (F74). */
+const MAX_PAUSE_MS = 20_000;
 /** A provider that has not found a payment for minutes is unlikely to find it a minute later. */
 export const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
 const MIN_POLL_MS = 1000;
 export const MAX_POLL_MS = 3_600_000;
-/** After this many attempts, the pause is at least a minute, so no earlier call is still on its way. */
+/** A refund that the provider could execute twice keeps its idempotency key for this many attempts. */
 const ATTEMPTS_PER_KEY = 8;
+/** The pause between the last call with such a key and the first with the next one, so that none is still on its way. */
+export const KEY_PAUSE_MS = 70_000;
 /** Why the capture or the refunds of a closed payment have failed. */
 const CLOSED = 'closed_by_operator';
 
@@ -50,8 +53,10 @@ export async function settlePayment(
     payment = withoutProvider(claimed, Date.now());
     return outcome({ attempts: 0, dueInMs: timeUntilNextStep(payment, claimed), error: null });
   }
+  let hasLookedUp = false;
   try {
     if (payment.amount > 0) payment = await lookUp(claimed, provider);
+    hasLookedUp = true;
     const step = nextStep(payment, order);
     if (step !== null) payment = await execute(step, payment, keyRoundOf(step, payment, attempts), provider);
     if (step?.type === 'refund' && statusOf(payment, step.refund.refundId) === 'FAILED') {
@@ -65,8 +70,13 @@ export async function settlePayment(
       return { ...outcome({ attempts, dueInMs: error.retryAfterMs, error: null }), isRateLimited: true };
     }
     const errorCode = error instanceof UnknownPaymentError ? error.code : null;
+    const failure = { error: toReason(errorMessage(error)), errorCode };
     const dueInMs = backoffMs(attempts, FIRST_PAUSE_MS, errorCode === null ? MAX_PAUSE_MS : MAX_NOT_FOUND_PAUSE_MS);
-    return outcome({ attempts: attempts + 1, dueInMs, error: toReason(errorMessage(error)), errorCode });
+    const endsKey = (attempts + 1) % ATTEMPTS_PER_KEY === 0 && fitsTwice(nextStep(payment, order), payment);
+    if (!endsKey) return outcome({ ...failure, attempts: attempts + 1, dueInMs });
+    // A failed lookup keeps the key, so that an outage does not end in the long pause.
+    if (!hasLookedUp && errorCode === null) return outcome({ ...failure, attempts, dueInMs });
+    return outcome({ ...failure, attempts: attempts + 1, dueInMs: Math.max(dueInMs, KEY_PAUSE_MS) });
   }
 }
 
@@ -117,9 +127,12 @@ async function withFound(payment: Payment, provider: Provider): Promise<Payment>
  * cannot execute the step twice. It can with a partial refund, whose first call may arrive after the lookup.
  */
 function keyRoundOf(step: SettlementStep, payment: Payment, attempts: number): number {
+  return fitsTwice(step, payment) ? Math.floor(attempts / ATTEMPTS_PER_KEY) : attempts;
+}
+
+function fitsTwice(step: SettlementStep | null, payment: Payment): boolean {
   const left = payment.amount - refundedAmount(payment);
-  const fitsTwice = step.type === 'refund' && 2 * refundRequestOf(payment, step.refund).amount <= left;
-  return fitsTwice ? Math.floor(attempts / ATTEMPTS_PER_KEY) : attempts;
+  return step?.type === 'refund' && 2 * refundRequestOf(payment, step.refund).amount <= left;
 }
 
 /** Nothing about an amount of 0 goes to the provider (P10). */
