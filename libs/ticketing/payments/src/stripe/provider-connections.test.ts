@@ -41,6 +41,14 @@ it('P17: gets past a silent connection with a copy that has the same key, and cl
   expect(await result).toMatchObject({ id: 'pi_1' });
 });
 
+it('F74: sends further copies while the original and its first copy are silent', async () => {
+  const { received, authorize } = await setUp();
+  const result = authorize();
+  await expect.poll(() => received.length).toBeGreaterThan(2);
+  respond(received[2]!, 200);
+  expect(await result).toMatchObject({ id: 'pi_1' });
+});
+
 it.each([409, 429, 503])('P17: keeps waiting for a slow provider whose response to the copy is %i', async (status) => {
   const { twins, authorize } = await setUp();
   const result = authorize();

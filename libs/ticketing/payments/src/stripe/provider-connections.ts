@@ -68,7 +68,7 @@ export class ProviderConnections {
     }
   }
 
-  /** Sends one copy at a time, until one has an outcome. */
+  /** Sends copies until one has an outcome. None waits for the one before, whose connection may be silent too. */
   #copyWhileWaiting(request: Request, copies: Exchange[], onOutcome: (response: Response) => void): Cancel {
     let isStopped = false;
     let cancelTimer: Cancel;
@@ -81,9 +81,9 @@ export class ProviderConnections {
       this.#nextCopyAt = now + COPY_INTERVAL_MS;
       const copy = this.#exchange(request, false);
       copies.push(copy);
+      copyAfter(this.#copyAfterMs);
       const response = await copy.response.catch(() => null);
-      if (isStopped) return;
-      if (response === null || !isOutcome(response)) return copyAfter(this.#copyAfterMs);
+      if (isStopped || response === null || !isOutcome(response)) return;
       this.#unlimitedUntil = performance.now() + UNLIMITED_COPIES_MS;
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
       onOutcome(response);
