@@ -21,6 +21,7 @@ const BRIEF = {
   'order-cost': '--rate 10 --seconds 1 --rounds 1',
   backlog: '--seconds 0 --records 2000 --rounds 1',
   settlement: 'provider --delay 1 --rounds 1 --concurrency 2',
+  outages: 'mail --faults refused --seconds 1',
 };
 
 /** These take ten minutes together, even with their smallest arguments. Only `npm run test:long` lets them end. */

@@ -1,6 +1,6 @@
 /** All benchmarks, in the order in which they run. This table gives their arguments, the help and their page. */
 import { MAX_SEATS_PER_EVENT } from '@seatlog/event-files';
-import { parseDuration, parseInteger, parseList } from '@seatlog/runtime';
+import { parseChoice, parseDuration, parseInteger, parseList } from '@seatlog/runtime';
 import { choices, decimal, flag, folder, folders, integer, optional, type Parameter, value } from './parameters.ts';
 
 export interface Benchmark {
@@ -13,6 +13,8 @@ export interface Benchmark {
 
 const positive = (text: string): number => parseInteger(text, { min: 1 });
 const positives = (text: string): number[] => parseList(text).map(positive);
+const FAULTS = ['refused', 'frozen', 'silent'] as const;
+const faults = (text: string): (typeof FAULTS)[number][] => parseList(text).map((each) => parseChoice(each, FAULTS));
 const hallSize = (text: string): number => parseInteger(text, { min: 1000, max: MAX_SEATS_PER_EVENT });
 
 export const BENCHMARKS = {
@@ -157,6 +159,12 @@ export const BENCHMARKS = {
     measures: 'how fast payments and mails drain through a slow provider, mail server or database',
     positionals: { parts: choices('provider', 'mail', 'database') },
     options: { delay: decimal(2000, { min: 1 }), rounds: integer(6), concurrency: integer(50) },
+  },
+  outages: {
+    measures: 'the time from the end of an outage until the shop is whole, for each part and kind of fault',
+    positionals: { parts: choices('postgres', 'redis', 'broker', 'provider', 'mail', 'all') },
+    options: { faults: value(FAULTS.join(), faults), seconds: value('45,240', positives) },
+    onlyByName: 'takes twenty minutes',
   },
   generator: {
     measures: 'the CPU time of an order in the load generator, beside autocannon',

@@ -45,16 +45,15 @@ export type ProcessName =
   | 'postgres';
 
 const RELAY_LEASE_MS = 5_000;
-const environment = {
+export const SHORTENED_SETTINGS = {
   CATALOGUE_REFRESH_MS: '250',
   LEASE_MS: String(RELAY_LEASE_MS),
   PAYMENT_TIMEOUT_MS: '2000',
   PUBLISH_TIMEOUT_MS: '3000',
   REQUEST_LEASE_MS: '7000',
   RECONCILE_INTERVAL_MS: '5000',
-  WAITING_ROOM: 'off',
-  WARM_UP_ORDERS: '10',
 } as const;
+const environment = { ...SHORTENED_SETTINGS, WAITING_ROOM: 'off', WARM_UP_ORDERS: '10' } as const;
 
 /** How long Redis may differ from the database after a loss of data: two reconciliations on a slow machine. */
 const RECONCILIATION_TIMEOUT_MS = 60_000;

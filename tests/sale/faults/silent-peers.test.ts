@@ -7,9 +7,7 @@ import { type ManagedProcess, until } from '@seatlog/local-stack';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { reportLogTails } from '../../log-tails.ts';
 import { startRelay } from '../scaling/relay.ts';
-import { CardBuyers } from './card-buyers.ts';
 import { LossyLoopback } from './lossy-loopback.ts';
-import { startMailServer } from './mail-server.ts';
 import { SaleStack } from './sale-stack.ts';
 import { Shop } from './shop.ts';
 
@@ -17,18 +15,14 @@ const HOUR_MS = 3_600_000;
 
 const resources = new AsyncDisposableStack();
 let network: LossyLoopback;
-let mail: Awaited<ReturnType<typeof startMailServer>>;
 let stack: SaleStack;
 beforeAll(async () => {
   network = resources.use(await LossyLoopback.enter());
-  mail = resources.use(await startMailServer());
-  stack = resources.use(await SaleStack.start({ brokers: 3, paymentSimulator: {}, appEnvironment: mail.variables }));
+  stack = resources.use(await SaleStack.start({ brokers: 3, paymentSimulator: {} }));
 });
 afterAll(() => resources.disposeAsync());
 beforeEach(() => reportLogTails(() => stack.processes.values()));
 afterEach(() => network.heal());
-
-const silenceConnectionsTo = (url = '') => network.silence(({ to }) => to === Number(new URL(url).port));
 
 /** Buys a row, whose seats are spread over the partitions. */
 async function buyRow(shop: Shop, row: number): Promise<void> {
@@ -49,28 +43,6 @@ function powerOff(brokerId: number): ManagedProcess {
   broker.kill('SIGKILL');
   return broker;
 }
-
-it('E10, P17: after the connections to the provider and the mail server have gone silent, a buyer pays once and gets one mail', async () => {
-  const shop = await Shop.open(stack);
-  await stack.rows('UPDATE events SET test = false, revision = revision + 1 WHERE id = $1', [shop.eventId]);
-  const buyers = new CardBuyers(stack.endpoints.bookingApiUrl, shop.eventId);
-  onTestFinished(() => buyers.close());
-  const buy = async (seat: number): Promise<void> => {
-    const email = `buyer-${seat}@example.org`;
-    const order = buyers.order([shop.seat(seat)], 'tok_ok', undefined, { email });
-    // The timeouts of a request to the provider and of a mail are longer.
-    await until(`the mail to ${email}`, () => mail.state.tickets.has(email), { timeoutMs: 75_000 });
-    expect((await order).status).toBe(202);
-  };
-  await buy(1);
-  silenceConnectionsTo(stack.endpoints.paymentSimulatorUrl);
-  await buy(2);
-  await expectNoViolations(shop);
-  silenceConnectionsTo(mail.variables.SMTP_URL);
-  await buy(3);
-  await expectNoViolations(shop);
-  expect(mail.state.received).toBe(3);
-});
 
 it("F67: a service closes its silent connections to PostgreSQL, including the relay's LISTEN", async () => {
   const shop = await Shop.open(stack);

@@ -38,7 +38,7 @@ export {
   type PartitionStateResponse,
 } from './cluster/node-state.ts';
 export { nodeEndpoint, NetworkFaults } from './network/network-faults.ts';
-export { SilentRelay } from './network/silent-relay.ts';
+export { type RelayFault, SilentRelay } from './network/silent-relay.ts';
 export { startApp, type AppServer, localUrl } from './start-app.ts';
 export { buildApps } from './build-apps.ts';
 export { LocalStackError, type LocalStackErrorCode } from './local-stack-error.ts';
