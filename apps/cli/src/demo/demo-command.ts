@@ -81,8 +81,6 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
         throw new UsageError('--smoke has fixed acks, min ISR, partitions and pace', 'use seatlog load to try others');
       if (smoke && (flags.key ?? flags.workPerSeat ?? flags.replicaDistance) !== undefined)
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');
-      if (flags.rebuild && (fresh || smoke))
-        throw new UsageError('--fresh and --smoke delete the log that --rebuild needs', 'use only --rebuild');
       const restore = restoreOf(context, flags);
       const simulated = await simulatedOf(flags);
       const ownEvents = flags.event && (await import('../events/run-events.ts')).readFiles(context, flags.event);
@@ -98,9 +96,11 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
 
 function restoreOf(
   context: Context,
-  flags: { restore?: string; accept?: readonly string[]; fresh?: boolean; smoke?: boolean },
+  flags: { restore?: string; accept?: readonly string[]; rebuild?: boolean; fresh?: boolean; smoke?: boolean },
 ): TicketingOptions['restore'] {
   const { restore: file, accept, fresh, smoke } = flags;
+  if (flags.rebuild && (fresh || smoke))
+    throw new UsageError('--fresh and --smoke delete the log that --rebuild needs', 'use only --rebuild');
   if (file === undefined && accept !== undefined)
     throw new UsageError('--accept requires --restore', 'remove --accept');
   if (file === undefined) return undefined;
