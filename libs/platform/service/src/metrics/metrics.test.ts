@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { createMetrics, skipWhileCostly } from './metrics.ts';
 
 it('counts the sockets of its process', async () => {
@@ -10,6 +10,13 @@ it('counts the CPU time that its process has used before the first scrape', asyn
   const text = await createMetrics({ service: 'test' }).metrics();
   const seconds = Number(/^process_cpu_seconds_total\S* (.+)$/m.exec(text)?.[1]);
   expect(seconds).toBeGreaterThanOrEqual((user + system) / 1e6);
+});
+
+it('does not sample the metrics that it does not offer', async () => {
+  const setTimer = vi.spyOn(globalThis, 'setInterval');
+  onTestFinished(() => setTimer.mockRestore());
+  expect(await createMetrics({ service: 'test' }).metrics()).not.toContain('eventloop_utilization');
+  expect(setTimer.mock.calls.filter(([, intervalMs = 0]) => intervalMs < 86_400_000)).toEqual([]);
 });
 
 it.each([

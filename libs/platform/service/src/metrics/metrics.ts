@@ -23,6 +23,8 @@ const REUSE = { factor: 2000, maxMs: 15_000 };
 
 /** Default metrics of the library that no service offers, because every metric is promised for good. */
 const UNPROMISED = ['nodejs_eventloop_utilization_summary', 'nodejs_eventloop_utilization_histogram'];
+/** The library cannot turn their sampling off, so it gets the longest interval of a timer, which is 25 days. */
+const UNPROMISED_INTERVAL_MS = 2 ** 31 - 1;
 
 /** Measures its process from the first scrape on, because sampling the event loop wakes it a hundred times per second. */
 class ProcessRegistry extends Registry {
@@ -35,7 +37,7 @@ class ProcessRegistry extends Registry {
 
   #start(): Promise<void> {
     const { user, system } = process.cpuUsage();
-    collectDefaultMetrics({ register: this });
+    collectDefaultMetrics({ register: this, eventLoopUtilizationTimeout: UNPROMISED_INTERVAL_MS });
     for (const name of UNPROMISED) this.removeSingleMetric(name);
     // The library counts CPU time only from this call on.
     for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
