@@ -5,10 +5,14 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { withLock } from './lock.mjs';
 
-/** Returns the options for an installation. They override what a calling npm passes in the environment, such as `--global`. */
+/**
+ * Returns the options for an installation. They override what a calling npm passes in the environment, such as `--global`,
+ * and the user's `omit`: the binaries of Node.js, PostgreSQL and the build tools are optional packages.
+ */
 export function npmOptions(folder) {
   const location = ['--no-global', '--location=project', '--no-dry-run', `--prefix=${folder}`];
-  return [...location, '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  const included = ['--include=dev', '--include=optional', '--include=peer'];
+  return [...location, ...included, '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
 }
 
 export function ensurePackages(root, node) {
@@ -25,11 +29,13 @@ export function ensurePackages(root, node) {
 }
 
 /** npm lists the installed packages in node_modules/.package-lock.json, and writes this file at the end. */
-function isInstalled(root) {
+export function isInstalled(root) {
   const installedLock = path.join(root, 'node_modules', '.package-lock.json');
   if (!fs.existsSync(installedLock)) return false;
   const wanted = packagesOf(path.join(root, 'package-lock.json'));
   const present = packagesOf(installedLock);
+  // The user has installed with `omit=optional`.
+  if (hasNativePackage(wanted) && !hasNativePackage(present)) return false;
   return Object.entries(wanted).every(([location, entry]) => {
     if (!location.includes('node_modules/')) return true;
     const found = present[location];
@@ -37,6 +43,12 @@ function isInstalled(root) {
     if (found === undefined) return entry.optional === true || entry.devOptional === true || entry.peer === true;
     return found.version === entry.version && found.resolved === entry.resolved;
   });
+}
+
+function hasNativePackage(packages) {
+  return Object.values(packages).some(
+    ({ optional, os, cpu }) => optional && os?.includes(process.platform) && cpu?.includes(process.arch),
+  );
 }
 
 function packagesOf(file) {

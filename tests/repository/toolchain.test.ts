@@ -1,5 +1,8 @@
 // @module-tag long
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import { describe, expect, it } from 'vitest';
 import { repositoryFiles } from '../../scripts/repository-files.ts';
 import { readText, repository } from './compose-file.ts';
@@ -8,6 +11,7 @@ import { readText, repository } from './compose-file.ts';
 function evaluate(expression: string): unknown {
   const script = `import { isSupported, packageFor } from './scripts/toolchain/node-release.mjs';
     import { forLocalServers } from './scripts/toolchain/shell-variables.mjs';
+    import { isInstalled, npmOptions } from './scripts/toolchain/packages.mjs';
     console.log(JSON.stringify(${expression}));`;
   return JSON.parse(
     execFileSync(process.execPath, ['--input-type=module', '-e', script], { cwd: repository, encoding: 'utf8' }),
@@ -18,6 +22,19 @@ describe('the toolchain', () => {
   it('uses the Node.js of the machine only if it has all features that are needed', () => {
     const versions = ['v20.0.0', 'v24.0.0', 'v24.5.0', 'v24.6.0', 'v24.22.3', 'v25.1.0', 'v26.0.0'];
     expect(evaluate(`${JSON.stringify(versions)}.filter(isSupported)`)).toEqual(['v24.6.0', 'v24.22.3', 'v26.0.0']);
+  });
+
+  it('installs the optional packages of this platform, also after an installation that has omitted them', () => {
+    const root = folderOfTest();
+    const packages = { 'node_modules/binary': { optional: true, os: [process.platform], cpu: [process.arch] } };
+    writeFileSync(join(root, 'package-lock.json'), JSON.stringify({ packages }));
+    mkdirSync(join(root, 'node_modules'));
+    const isInstalledWith = (present: object): unknown => {
+      writeFileSync(join(root, 'node_modules/.package-lock.json'), JSON.stringify({ packages: present }));
+      return evaluate(`isInstalled(${JSON.stringify(root)})`);
+    };
+    expect([isInstalledWith({}), isInstalledWith(packages)]).toEqual([false, true]);
+    expect(evaluate(`npmOptions('.')`)).toContain('--include=optional');
   });
 
   it.each(['linux x64', 'linux arm64', 'darwin x64', 'darwin arm64'])('has a locked Node.js for %s', (machine) => {
