@@ -3,11 +3,8 @@
  * steps, all of which are idempotent.
  */
 import { readFileSync } from 'node:fs';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { createLogger } from '@seatlog/service';
-import { retryWhileUnavailable } from '../unavailable.ts';
 import { setFirstReplicas } from './first-replicas.ts';
-import { createKafkaUsers, parseKafkaUsers } from './kafka-users.ts';
 import { apiOfPod } from './kubernetes-api.ts';
 import { ensureLogin, ensureTrialSecret } from './secrets.ts';
 
@@ -19,6 +16,10 @@ const api = apiOfPod();
 const steps = process.argv.slice(2);
 
 async function createUsers(): Promise<void> {
+  // Loaded only for this step, because an upgrade waits for this container, which has the smallest share of a busy node.
+  const { createClient, securityFromEnvironment } = await import('@seatlog/kafka-client');
+  const { retryWhileUnavailable } = await import('../unavailable.ts');
+  const { createKafkaUsers, parseKafkaUsers } = await import('./kafka-users.ts');
   await using client = createClient({ brokers: process.env['BROKERS'] ?? '', ...securityFromEnvironment(process.env) });
   // The brokers allow `admin` everything.
   const users = [...parseKafkaUsers(readFileSync(USERS_FILE, 'utf8')), { name: 'admin', acls: [] }];
