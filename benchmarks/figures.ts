@@ -6,8 +6,8 @@
  * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `compose` is a smaller
  * sale in Compose, and `spike` compares a crowd with the minimal sale.
  *
- * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. The README says so if
- * Kafka has not finished warming up, which can take 200 rounds.
+ * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. That benchmark warms
+ * Kafka up until it stops improving. The README says so if the limit has ended the warm-up before that.
  *
  * Two options print the figures and change no file: `--headline` measures only `sale`, `crowd` and `spike`,
  * and `--small` tries the set-up with few buyers.

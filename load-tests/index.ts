@@ -78,4 +78,3 @@ export { explain } from './levels/sale/outcomes/failures.ts';
 export { AcksHistory, setSwitches } from './levels/sale/shop/api-switches.ts';
 export { placeOpeningOrder } from './levels/sale/shop/opening-order.ts';
 export { createVenue } from './levels/sale/venue.ts';
-export { FAN_STEPS } from './engine/run-folder/rehearsal.ts';

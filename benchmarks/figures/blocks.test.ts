@@ -6,21 +6,23 @@ import { fillBlocks, headline, PAGES } from './blocks.ts';
 import type { Result } from './measurements.ts';
 
 const resultOf = (...runs: Result['runs']): Result => ({ command: 'measure', runs });
+const RESPONSES = { ownP99Ms: 1000, ownUnserved: 0, peerP99Ms: 9600, peerUnserved: 4000 };
 const spike = (peerBest: number): Result =>
-  resultOf(...[300, 200, 250].map((ownAccepted) => ({ rate: 1000, ownAccepted, peerBest })));
+  resultOf(...[300, 200, 250].map((ownAccepted) => ({ rate: 1000, ownAccepted, peerBest, ...RESPONSES })));
 
 it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those without runs', ([file, blocks]) => {
   const page = readFileSync(path.join(repositoryRoot, file), 'utf8');
   for (const name of Object.keys(blocks)) expect(page).toContain(`<!-- figures: ${name} -->\n`);
   const withoutSpike = (text: string): string => text.replace(/<!-- figures: spike -->[^]*?<!-- end -->/, '');
   const filled = fillBlocks(page, blocks, { spike: spike(500) });
-  expect(filled).toContain('(200–300');
+  expect(filled).toMatch(/250 (orders|\(200–300)/);
   expect(withoutSpike(filled)).toBe(withoutSpike(page));
 });
 
-it("compares the shop's median with the best run of the minimal sale, unless the load has limited that run", () => {
-  expect(headline({ spike: spike(500) })).toContain('the shop reaches 50 % of its rate');
-  expect(headline({ spike: spike(990) })).toContain('**990** in its best run, and so keeps up with the buyers');
+it('says what happens to the buyers of the shop and of the minimal sale', () => {
+  const text = headline({ spike: spike(500) }).replaceAll('\n', ' ');
+  expect(text).toMatch(/250 orders per second\W+responds to every buyer, .* within 1.0 s/);
+  expect(text).toMatch(/up to 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
 });
 
 it('says that a Kafka that has not warmed up favours Seatlog', () => {

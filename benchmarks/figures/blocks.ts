@@ -1,7 +1,7 @@
 /** The generated parts of the pages with figures, by the names in their comments. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { describeMachine, FAN_STEPS, fingerprint, markdownTable, medianAndRange } from '@seatlog/load-tests';
+import { describeMachine, fingerprint, markdownTable, medianAndRange } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
 import { median, percent, thousands } from '../runner/report.ts';
@@ -14,9 +14,6 @@ type Blocks = Readonly<Partial<Record<FigureName, (result: Result) => string>>>;
 const wholeSeconds: Format = (ms) => thousands(ms / 1000);
 const seconds: Format = (ms) => (ms / 1000).toFixed(1);
 const ratio: Format = (value) => value.toFixed(2);
-
-/** A seller that accepts this share of the buyers is limited by the load, and not by its speed. */
-const KEEPS_UP = 0.95;
 
 const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
 const TABLES: Blocks = {
@@ -62,34 +59,31 @@ function textsOf(blocks: Blocks, results: Results): (readonly [name: string, tex
 }
 
 function saleSentences(sale: Result): string {
-  return `**A whole sale.** ${figure(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and then queue, choose seats and pay. All ${figure(sale, 'seats')} seats are
-**sold after ${figure(sale, 'soldOutMs', wholeSeconds, ' s**', ` s in ${sale.runs.length} runs`)}, and none is sold twice. The shop and the fans share ${fingerprint().cores} cores.
-99 % of the buyers have their tickets within **${figure(sale, 'payToTicketP99Ms', seconds, ' s**')} of pressing Pay. For comparison, a
-rehearsal allows ${wholeSeconds(FAN_STEPS.order.maxMs)} s for the payment alone.`;
+  return `**A whole sale.** ${typical(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and then queue, choose seats and pay. All ${typical(sale, 'seats')} seats are
+**sold after ${typical(sale, 'soldOutMs', wholeSeconds)} s**, none of them twice, and 99 % of the buyers have their tickets within **${typical(sale, 'payToTicketP99Ms', seconds)} s** of pressing Pay.`;
 }
 
 function spikeSentences(spike: Result): string {
-  const [rate = NaN, own = NaN, best = NaN] = ['rate', 'ownAccepted', 'peerBest'].map((name) =>
-    median(valuesOf(spike, name)),
-  );
-  // A ratio to a peer that was not at its limit would flatter the shop.
-  const verdict =
-    best >= KEEPS_UP * rate
-      ? 'and so keeps up with the buyers'
-      : `so the shop reaches ${percent(own / best)} of its rate`;
-  return `**A spike.** ${thousands(rate)} buyers per second order without pages or a queue. The shop accepts
-**${figure(spike, 'ownAccepted', thousands, ' orders per second**', ` in ${spike.runs.length} runs`)}. The [minimal sale](examples/minimal-sale/README.md) gets the same
-load in turns. It accepts **${thousands(best)}** in its best run, ${verdict}.
-The minimal sale does less: it has no prices, sessions, seat map, mails or refunds, and it only notes each payment in
-its memory, while the shop calls a simulated provider over HTTP.`;
+  const treatment = (seller: string): string => {
+    const unserved = median(valuesOf(spike, `${seller}Unserved`));
+    const served =
+      unserved === 0 ? 'responds to every buyer' : `leaves ${thousands(unserved)} buyers without a response`;
+    return `${served}, and 99 % of its responses come within ${typical(spike, `${seller}P99Ms`, seconds)} s`;
+  };
+  return `**A spike.** When ${typical(spike, 'rate')} buyers per second order without pages or a queue, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**,
+${treatment('own')}. The much simpler
+[minimal sale](examples/minimal-sale/README.md) accepts up to ${typical(spike, 'peerBest')} per second; it
+${treatment('peer')}.`;
 }
 
 function kafkaSentences(kafka: Result): string {
-  const speed = (name: string, note?: string): string => `**${figure(kafka, name, ratio, ' times**', note)}`;
+  const speed = (name: string): string => `**${typical(kafka, name, (value) => value.toFixed(1))} times**`;
+  const share = (name: string): string => typical(kafka, name, percent);
   const isWarm = kafka.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
   const caveat = isWarm ? '' : '\nThis comparison favours Seatlog, because Kafka had not finished warming up.';
-  return `**The broker.** Three brokers read ${speed('readRatio', ` in ${kafka.runs.length} runs`)} and write ${speed('writeRatio')} as fast
-as three nodes of Apache Kafka ${KAFKA_VERSION} in their best round. Neither system waits for the disk.${caveat}`;
+  return `**The broker.** Three brokers write ${speed('writeRatio')} and read ${speed('readRatio')} as fast as three nodes of Apache Kafka ${KAFKA_VERSION} do
+in Kafka's best round, when all nodes and the client share ${fingerprint().cores} cores. They need ${share('writeCpuRatio')} of Kafka's CPU time for writing,
+${share('readCpuRatio')} for reading, and ${share('writeMemoryRatio')} of its memory.${caveat}`;
 }
 
 function saleBlock(sale: Result, title: string): string {
@@ -149,6 +143,10 @@ function kafkaBlock(kafka: Result): string {
     row("Kafka's best round", 'PeerBest'),
     row("Seatlog's rate, relative to that round", 'Ratio', ratio),
     row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
+    row("Seatlog's memory, MiB", 'OwnMemory'),
+    row("Kafka's memory, MiB", 'PeerMemory'),
+    row("Seatlog's memory, relative to Kafka's", 'MemoryRatio', ratio),
+    row('rounds of the warm-up', 'WarmUpRounds'),
     row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
   ]);
 }
@@ -167,12 +165,17 @@ function followersBlock(followers: Result): string {
   ]);
 }
 
-/** Returns the median with its unit, and the range with its note if the runs differ. */
-function figure(result: Result, name: string, format: Format = thousands, unit = '', note = ''): string {
+/** Returns the median. The README leaves the range to the page on performance. */
+function typical(result: Result, name: string, format: Format = thousands): string {
+  return format(median(valuesOf(result, name)));
+}
+
+/** Returns the median, and the range if the runs differ. */
+function figure(result: Result, name: string, format: Format = thousands): string {
   const values = valuesOf(result, name);
   if (values.length === 0) return 'not measured';
   const [middle, low, high] = medianAndRange(values).map(format);
-  return `${middle}${unit}${low === high ? '' : ` (${low}–${high}${note})`}`;
+  return `${middle}${low === high ? '' : ` (${low}–${high})`}`;
 }
 
 function valuesOf({ runs }: Result, name: string): number[] {

@@ -133,6 +133,10 @@ function compare(name: string, row: KafkaRow | undefined, round: number): Run {
     [`${name}PeerBest`]: row.bestRecordsPerSecond.peer,
     [`${name}Ratio`]: own.recordsPerSecond / row.bestRecordsPerSecond.peer,
     [`${name}CpuRatio`]: own.cpuMicros / row.bestCpuMicros.peer,
+    [`${name}OwnMemory`]: own.memoryMiB,
+    [`${name}PeerMemory`]: peer.memoryMiB,
+    [`${name}MemoryRatio`]: own.memoryMiB / peer.memoryMiB,
+    [`${name}WarmUpRounds`]: row.warmUpRounds,
     [`${name}CompilerPercent`]: (100 * peer.compilerMicros) / peer.cpuMicros,
   };
 }

@@ -197,7 +197,7 @@ export const BENCHMARKS = {
       runs: integer(3),
       pace: optional('N', positive),
       mix: value('leaving=0', String),
-      'max-warm-up': integer(20, { min: 0 }),
+      'max-warm-up': integer(200, { min: 0 }),
       headline: flag,
       small: flag,
     },
