@@ -39,7 +39,11 @@ export class Cluster {
   #closed: KafkaClientError | null = null;
 
   constructor(settings: ClusterSettings) {
-    this.settings = { ...settings, onWaiting: (overdueAt) => this.#silence.expect(overdueAt) };
+    this.settings = {
+      ...settings,
+      onWaiting: (overdueAt) => this.#silence.expect(overdueAt),
+      onTimeout: (connection, waitedMs) => this.#silence.onTimeout(connection, waitedMs),
+    };
     this.#bootstrap = settings.bootstrap.map((address) => new ManagedConnection(() => address, this.settings));
     this.#refresher = new MetadataRefresher(this.metadata, this.topics, settings, () => this.anyConnection());
     this.#silence = new SilenceWatch(

@@ -125,3 +125,21 @@ it.each([650, 1300])('requests no metadata while it is idle on a link that takes
   await mockTime.advance(60_000);
   expect(cluster.countOf('Metadata')).toBe(before);
 });
+
+it('F74: after a timeout, replaces the connections to that broker that were idle meanwhile, and no other', async () => {
+  const { client, cluster, mockTime } = setUp('broker-1:9092');
+  const [idle, busy] = [client.producer(), client.producer()];
+  const connects = async (producer: typeof idle): Promise<number> => {
+    const before = cluster.countOf('ApiVersions');
+    await mockTime.until(producer.send({ topic: 't', value: 'a' }));
+    return cluster.countOf('ApiVersions') - before;
+  };
+  await connects(idle);
+  cluster.script(apis.listOffsets, () => 'drop-request');
+  const call = Promise.allSettled([client.admin().listOffsets([T0], 'latest')]);
+  await mockTime.advance(5000);
+  await connects(busy);
+  await mockTime.until(call);
+  await mockTime.advance(5000);
+  expect([await connects(busy), await connects(idle)]).toEqual([0, 1]);
+});

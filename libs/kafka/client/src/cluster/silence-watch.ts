@@ -78,6 +78,17 @@ export class SilenceWatch {
     }
   }
 
+  /**
+   * Closes the connections to the same broker that were idle while a request waited in vain. They are probably silent
+   * too, and each would cost its next request another timeout.
+   */
+  onTimeout(address: BrokerAddress, waitedMs: number): void {
+    for (const connection of this.#cluster.connections()) {
+      const isIdle = connection.isReady && connection.idleMs >= waitedMs && connection.pendingBytes === 0;
+      if (isIdle && keyOf(connection) === keyOf(address)) connection.close();
+    }
+  }
+
   close(): void {
     this.#cancelCheck?.();
     this.#checkAt = -Infinity;

@@ -53,6 +53,8 @@ export interface ConnectionSettings {
   readonly probesSasl?: boolean;
   /** Called when the connection begins to wait for the broker, with its `overdueAt`. */
   readonly onWaiting?: (overdueAt: number) => void;
+  /** Called before a timeout closes the connection, with the time that its request has waited. */
+  readonly onTimeout?: (connection: BrokerConnection, waitedMs: number) => void;
   readonly ports: Ports;
 }
 
@@ -447,6 +449,7 @@ export class BrokerConnection {
     const requests = [...this.#inFlightRequests, ...this.#delayedRequests.map(({ request }) => request)];
     const expired = requests.find(({ deadline }) => deadline <= now);
     if (expired !== undefined) {
+      this.#settings.onTimeout?.(this, now - expired.sentAt);
       this.close(requestTimedOut(this, expired.api.name, now - expired.sentAt));
       return;
     }
