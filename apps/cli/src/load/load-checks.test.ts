@@ -11,9 +11,10 @@ function warningsOf(line: string, maxFiles: number): string[] {
   return warnings;
 }
 
-it('starts no temporary shop with too few open files, and warns of more fans than files', () => {
+it('refuses a limit of open files only if no shop can start with it, and warns of other low ones', () => {
   const spike = '--crowd --rate 300 --seconds 5';
-  expect(() => warningsOf(spike, 256)).toThrow('The limit of open files is 256');
+  expect(() => warningsOf(spike, 64)).toThrow('The limit of open files is 64');
+  expect(warningsOf(spike, 256)).toEqual([expect.stringContaining('The limit of open files is 256')]);
   expect(warningsOf(spike, 1024)).toEqual([]);
   expect(warningsOf(`${spike} --target http://127.0.0.1:1 --event gala`, 256)).toEqual([]);
   expect(warningsOf('--fans 600', 1024)).toEqual([]);

@@ -5,8 +5,11 @@ import { callerPath, type Plan } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import { OperationError, UsageError } from '../failures.ts';
 
-/** The API of a temporary shop has connections to the buyers, the provider and its stores, and inherits the limit. */
-const MIN_OPEN_FILES = 1024;
+/**
+ * The processes of a temporary shop inherit the limit. With fewer than `start`, its broker has no room for the topics. With
+ * fewer than `crowd`, its API can run out of connections to the buyers, the provider and its stores.
+ */
+const MIN_OPEN_FILES = { start: 256, crowd: 1024 };
 const RAISE = 'raise it with `ulimit -n 65536`, which may need root';
 
 /** Leaves the file as it is, because a CI server would take an empty one for a broken result. */
@@ -22,13 +25,16 @@ export function checkJunitFile(name: string | undefined): void {
   }
 }
 
-/** Only warns of a large rehearsal, because its fans need not all be there at once. */
+/** Refuses only a limit with which no shop starts. Otherwise it warns, because the buyers need not all be there at once. */
 export function checkOpenFiles({ load, cells }: Plan, maxFiles: number, warn: (line: string) => void): void {
   const limit = `The limit of open files is ${maxFiles}`;
-  if (load?.target === undefined && maxFiles < MIN_OPEN_FILES)
-    throw new OperationError(`${limit}, and a temporary shop needs ${MIN_OPEN_FILES}.`, RAISE);
+  const hasOwnShop = load?.target === undefined;
+  if (hasOwnShop && maxFiles < MIN_OPEN_FILES.start)
+    throw new OperationError(`${limit}, and a temporary shop needs ${MIN_OPEN_FILES.start} to start.`, RAISE);
   const fans = Math.max(
     ...cells.map(({ settings: { profile, rate, seconds } }) => (profile === 'fans' ? Number(rate) * seconds : 0)),
   );
   if (fans > maxFiles) warn(`! ${limit}, and each fan needs one. If fans fail, ${RAISE}.`);
+  else if (hasOwnShop && maxFiles < MIN_OPEN_FILES.crowd)
+    warn(`! ${limit}, which is too few for many buyers at once. If requests fail, ${RAISE}.`);
 }
