@@ -1,21 +1,18 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import type { Admin, KafkaClientError, Producer } from '@seatlog/kafka-client';
+import type { KafkaClientError, Producer } from '@seatlog/kafka-client';
 import { LatencyHistogram } from '@seatlog/load-tests/instruments';
 import { bytes, integer, milliseconds, requiredNames, unescaped } from '../arguments.ts';
 import { producerOptions } from '../client-properties.ts';
 import type { Context } from '../context.ts';
 import { OperationError, UsageError } from '../failures.ts';
-import { selectPartitions } from '../partitions.ts';
 import { openProducer } from '../records/open-producer.ts';
+import { missingRecords, sumOfEndOffsets } from './missing-records.ts';
 import { filePayloads, MAX_RECORD_BYTES, randomPayloads } from './payloads.ts';
 import { precisePercentiles, Throughput, type ThroughputFigures } from './throughput.ts';
 
 /** The producer sends batches and reads responses only between turns of the event loop. */
 const RECORDS_PER_TURN = 256;
-/** With acks=0 and acks=1, records reach the high watermark after their acknowledgement. */
-const MAX_STALL_MS = 5000;
-const POLL_INTERVAL_MS = 100;
 
 type Options = ReturnType<ReturnType<typeof defineCommand>['opts']>;
 
@@ -51,9 +48,9 @@ export function addProducerPerformance(parent: CommandUnknownOpts, context: Cont
     const endBefore = await sumOfEndOffsets(client.admin(), topic);
     const { failure, ...figures } = await measure(context, producer, topic, options);
     const { total, steadyState, latencyFromScheduleMs } = figures;
-    const lost = await missingRecords(client.admin(), topic, endBefore + total.records);
+    const { lost, notCommitted, obstacle } = await missingRecords(client.admin(), topic, endBefore + total.records);
 
-    await context.result('perf.produce', { ...figures, lost }, [
+    await context.result('perf.produce', { ...figures, lost, notCommitted }, [
       summaryLine('records', total),
       ...(steadyState === null ? [] : [summaryLine('steady state records', steadyState)]),
     ]);
@@ -62,7 +59,11 @@ export function addProducerPerformance(parent: CommandUnknownOpts, context: Cont
         ? 'Without --throughput there is no schedule, and the latency is mostly time in the buffer of the producer.'
         : `Latency from schedule: ${precisePercentiles(latencyFromScheduleMs)}.`,
     );
-    context.note(`Lost: ${lost} of ${total.records} acknowledged records, according to the end offsets.`);
+    context.note(
+      obstacle === null
+        ? `Lost: ${lost} of ${total.records} acknowledged records, according to the end offsets.`
+        : `Not committed yet: ${notCommitted} of ${total.records} acknowledged records, because ${obstacle}. Consumers cannot read them until the replicas have caught up, and only then would a loss show.`,
+    );
     if (failure !== null) throw failure;
     if (lost > 0) throw new OperationError('records were lost', 'use --acks all and min.insync.replicas=2');
     context.terminal.signal.throwIfAborted();
@@ -123,27 +124,6 @@ async function measure(context: Context, producer: Producer, topic: string, opti
     latencyFromScheduleMs: throughput > 0 ? fromSchedule.figures() : null,
     failure,
   };
-}
-
-async function sumOfEndOffsets(admin: Admin, topic: string): Promise<number> {
-  const offsets = await admin.listOffsets(await selectPartitions(admin, [topic]), 'latest');
-  return offsets.reduce((sum, { offset }) => sum + (offset ?? 0), 0);
-}
-
-/**
- * Waits until the end offsets reach the expected sum or stop growing, and returns the difference. Other producers and
- * duplicates can hide a loss here. `seatlog lab` accounts for each single record.
- */
-async function missingRecords(admin: Admin, topic: string, expected: number): Promise<number> {
-  let end = await sumOfEndOffsets(admin, topic);
-  let grewAt = performance.now();
-  while (end < expected && performance.now() - grewAt < MAX_STALL_MS) {
-    await setTimeout(POLL_INTERVAL_MS);
-    const previous = end;
-    end = await sumOfEndOffsets(admin, topic);
-    if (end > previous) grewAt = performance.now();
-  }
-  return Math.max(expected - end, 0);
 }
 
 function windowLine({ records, recordsPerSecond, megabytesPerSecond, latencyMs }: ThroughputFigures): string {
