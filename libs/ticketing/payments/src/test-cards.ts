@@ -19,6 +19,8 @@ const KINDS = [
   // Refunds are pending until `POST /simulator/refunds/:id` ends them.
   'refund_stays_pending',
   'disputed',
+  // Its authorization is spared the random faults of the simulator, so that a load test can prepare its sale.
+  'reliable',
 ] as const;
 const TOKEN = /^(?:tok|ctoken)_(?:slow_(\d{1,5})_?)?(.*)$/s;
 

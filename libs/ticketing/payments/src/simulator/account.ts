@@ -222,6 +222,7 @@ export class Account {
         param: 'confirmation_token',
       });
     }
+    if (kind === 'reliable') return { status: 'requires_capture', reason: null };
     const { declineShare, challengeShare } = this.#context.settings();
     if (declineReason !== null || this.#context.chance(declineShare)) {
       return { status: 'requires_payment_method', reason: kind === 'insufficient_funds' ? kind : 'generic_decline' };

@@ -108,8 +108,9 @@ export class Simulator {
     if (this.#isClosed) return null;
     const execute = (): object => endpoint(this.#account, request);
     if (request.change === null) return this.#count('served', responseOf(execute));
-    const response = await this.#change(request.change, execute);
-    if (this.#random() < settings.lostResponseShare)
+    const isSpared = card.kind === 'reliable';
+    const response = await this.#change(request.change, execute, isSpared ? 0 : settings.serverErrorShare);
+    if (!isSpared && this.#random() < settings.lostResponseShare)
       return this.#count('lost', this.#random() < 0.5 ? null : TIMED_OUT);
     return this.#count(response.status >= 500 ? 'failed' : 'served', response);
   }
@@ -137,8 +138,12 @@ export class Simulator {
     this.#store.close();
   }
 
-  #change({ key, text }: NonNullable<ApiRequest['change']>, execute: () => object): Promise<ApiResponse> {
-    const { serverErrorShare, keyLifetimeMs: lifetimeMs } = this.#settings;
+  #change(
+    { key, text }: NonNullable<ApiRequest['change']>,
+    execute: () => object,
+    serverErrorShare: number,
+  ): Promise<ApiResponse> {
+    const { keyLifetimeMs: lifetimeMs } = this.#settings;
     const action = (): object => {
       const draw = this.#random();
       if (draw >= serverErrorShare) return execute();

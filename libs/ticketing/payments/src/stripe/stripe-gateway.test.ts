@@ -205,6 +205,13 @@ describe('the Stripe adapter with the simulated provider', () => {
     expect((await gateway.find(request))?.status).toBe(status);
   });
 
+  it('spares the authorization of the reliable card all random faults', async () => {
+    const { gateway } = await start({
+      settings: { serverErrorShare: 1, lostResponseShare: 1, declineShare: 1, challengeShare: 1 },
+    });
+    expect(await gateway.authorize(payment('tok_reliable'), never)).toMatchObject({ type: 'approved' });
+  });
+
   it('replays a server error for its key, and executes a request again once the key is forgotten', async () => {
     const { gateway, configure, capture } = await start({ random: () => 0.6 });
     const refund = { reference: await capture(), refundId: 'a', ...euros(100), ...key() };
