@@ -127,9 +127,11 @@ export function loadFindings(
         ? `full audit of ${orders} in PostgreSQL, Redis and the log`
         : `from outside only: the final state of ${orders}, their seats, and the seat map`;
   const late = figures['acceptedAfterLeaving'] ?? 0;
-  const ofLate = check === 'full' && late > 0 ? `, including ${formatNumber(late)} whose buyers got no response` : '';
+  const ofLate =
+    check === 'full' && late > 0 ? `, including ${formatNumber(late)} whose buyers got no definite response` : '';
   const problems = failedChecks(attempt);
   const { noResponseBuyers = 0 } = figures;
+  const undecided = Math.max(0, counts.undecided - noResponseBuyers);
   const others = [
     [figures['queuedBuyers'], 'waited in the queue'],
     [figures['leftBuyers'], 'left without paying'],
@@ -142,7 +144,7 @@ export function loadFindings(
       'wanted a seat that was taken',
     ],
     [counts.refused['PAYMENT_DECLINED'], 'had a card declined'],
-    [Math.max(0, counts.undecided - noResponseBuyers), 'got no definite response to an order'],
+    [undecided, `${undecided === 1 ? 'order' : 'orders'} got no definite response`],
   ].flatMap(([count, what]) => (count ? `${formatNumber(Number(count))} ${what}` : []));
   const thresholds = load.findsLimit ? [] : judgeThresholds(load.thresholds, attempt);
   return [

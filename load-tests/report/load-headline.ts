@@ -1,6 +1,6 @@
 /** The first two lines of the report of a load test: what happened, and why. */
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
-import type { Attempt, Failure, Run } from '../engine/run-folder/attempt.ts';
+import { type Attempt, type Cause, type Failure, isBrokerOutage, type Run } from '../engine/run-folder/attempt.ts';
 import type { FoundPace, Rehearsal } from '../engine/run-folder/rehearsal.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { hasFigures, judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
@@ -19,6 +19,8 @@ const LEADING_FAILED_SHARE = 0.1;
 /** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
 const NOTABLE_HELD_BACK_SHARE = 0.01;
 const SLOW_RESPONSE_MS = 1000;
+/** The table of failures has the others. */
+const MAX_NAMED_FAILURES = 3;
 
 /** The failures without any response. */
 const SILENT_REASONS = ['TIMEOUT', 'NO_RESPONSE', 'CONNECTION_REFUSED', 'GENERATOR_LIMIT'];
@@ -60,15 +62,23 @@ export function failedChecks(attempt: Attempt): string[] {
   return [...damages, ...attempt.violations];
 }
 
+/** Follows the word "failed". Without a known reason it gives none. */
+function reasonsText([first, second]: readonly Failure[]): string {
+  if (first === undefined) return '';
+  if (second === undefined) return `: ${first.explanation}`;
+  return `. For ${formatNumber(first.count)} of them, ${first.explanation}, and for ${formatNumber(second.count)}, ${second.explanation}`;
+}
+
 /** Empty if nothing failed. Every headline has it, so that no other finding hides a refusal. */
 function refusalSentence(attempt: Attempt): string {
   // A fan fails if the ticket of a lost order never comes. The headline names that loss, and no refusal has caused it.
   const lost = attempt.rehearsal ? (attempt.verdict.lost?.found ?? 0) : 0;
   const buyers = loadReaders.failedBuyers(attempt) - lost;
   const [main] = attempt.failures ?? [];
-  const otherReason = attempt.figures['queuedBuyers']
-    ? 'the waiting room did not admit them in time'
-    : 'other buyers kept taking the seats that they chose';
+  // Runs of earlier releases know only why requests have failed.
+  const reasons = attempt.buyerFailures?.length ? attempt.buyerFailures : (attempt.failures ?? []);
+  const because = (some: readonly Failure[]): string =>
+    reasonsText(reasons === attempt.buyerFailures ? some : some.slice(0, 1));
   const unanswered = attempt.figures['noResponseBuyers'] ?? 0;
   const some = (count: number): string => {
     const share = count / attempt.counts.offered;
@@ -77,23 +87,34 @@ function refusalSentence(attempt: Attempt): string {
   if (unanswered > 0) {
     const isSilence = ({ reason }: Failure) => SILENT_REASONS.includes(reason);
     const others = buyers - unanswered;
-    const silence = attempt.failures?.find(isSilence);
-    const other = attempt.failures?.find((one) => !isSilence(one));
+    const silence = reasons.find(isSilence);
     const why = silence === undefined || silence.reason === 'TIMEOUT' ? ' in time' : `: ${silence.explanation}`;
     return join(
       `${some(unanswered)} got no response${why}.`,
-      others > 0 ? `Another ${formatNumber(others)} failed: ${other?.explanation ?? otherReason}.` : '',
+      others > 0 ? `Another ${formatNumber(others)} failed${because(reasons.filter((one) => !isSilence(one)))}.` : '',
     );
   }
-  if (buyers > 0) return `${some(buyers)} failed: ${main?.explanation ?? otherReason}.`;
+  if (buyers > 0) return `${some(buyers)} failed${because(reasons)}.`;
   return main === undefined ? '' : `${plural(loadReaders.failed(attempt), 'request')} failed: ${main.explanation}.`;
 }
 
 function requestSentence(attempt: Attempt): string {
-  const [main] = attempt.failures ?? [];
+  const [main, ...others] = attempt.failures ?? [];
   if (main === undefined) return 'No request failed.';
   const retries = loadReaders.failedBuyers(attempt) === 0 ? ' No buyer gave up.' : '';
-  return `${plural(main.count, 'request')} failed with ${main.reason}.${retries}`;
+  const counts = [main, ...others]
+    .slice(0, MAX_NAMED_FAILURES)
+    .map(({ count, reason }, index) =>
+      index === 0 ? `${plural(count, 'request')} failed with ${reason}` : `${formatNumber(count)} with ${reason}`,
+    );
+  return `${listOf(counts, 'and')}.${retries}`;
+}
+
+/** A decline is no failure, but it explains why the shop accepted fewer orders than buyers came. */
+function declinedSentence({ counts, failures = [] }: Attempt): string {
+  const failed = failures.find(({ reason }) => reason === 'PAYMENT_FAILED')?.count ?? 0;
+  const count = (counts.refused['PAYMENT_DECLINED'] ?? 0) - failed;
+  return count > 0 ? `${were(count, 'card')} declined.` : '';
 }
 
 function causesOf({ bottleneck, fault }: Pick<Attempt, 'bottleneck' | 'fault'>, hasTrouble = true): string {
@@ -218,6 +239,13 @@ function searchHeadline(load: LoadPlan, attempt: Attempt, found: FoundPace, trou
   return { type: 'unexpected', text: `A threshold was missed: ${thresholdText(missed)}.`, detail: join(text, detail) };
 }
 
+/** The pace of a rehearsal does not show these causes. */
+function isAlwaysNamed(main: Cause | undefined, hasTrouble: boolean): boolean {
+  if (main === undefined) return false;
+  if (main.cause === 'failure' || main.cause === 'database-down') return hasTrouble;
+  return isBrokerOutage(main) || main.type === 'generator' || main.cause === 'accept-queue';
+}
+
 /** If fans had trouble, their shopping does not explain it, so the verdict on the orders takes its place. */
 function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean, hasRace: boolean): string {
   const { setBy, text = '' } = rehearsal?.pace ?? {};
@@ -231,14 +259,13 @@ function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: bo
   const hasRemedy =
     setBy === 'workers' ||
     (hasTrouble && wasOverloaded && (setBy === 'fans' || setBy === 'queue')) ||
-    bottleneck?.type === 'generator' ||
-    bottleneck?.cause === 'accept-queue';
+    isAlwaysNamed(main, hasTrouble);
   const remedy = hasRemedy ? causeSentences(main && { ...main, others }, true) : '';
   return join(fault ? causesOf({ fault }) : '', (hasTrouble || hasRace) && setBy === 'fans' ? '' : text, remedy);
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {
-  const { verdict, shop, bottleneck: _, ...others } = attempt;
+  const { verdict, shop, bottleneck, ...others } = attempt;
   const [damage] = damagesOf(attempt);
   if (damage === undefined)
     return { type: 'unexpected', text: check, detail: join(causesOf(attempt), rateSentence(attempt)) };
@@ -246,8 +273,12 @@ function failedHeadline(attempt: Attempt, check: string): Headline {
   const isBroken = acks.includes('all') && verdict.lost?.expected === 'none';
   const reason = join(isBroken ? BROKEN : '', ...acks.map((value) => lossCauses[value] ?? ''));
   const example = damage.example ? `${damage.example}.` : '';
-  // A bottleneck explains waiting, and never damage.
-  return { type: 'unexpected', text: `${damage.clause}.`, detail: join(reason || example, causesOf(others)) };
+  // A bottleneck explains waiting, and never damage. But an outage says what the brokers went through.
+  const outage =
+    bottleneck && isBrokerOutage(bottleneck)
+      ? join(`The brokers had ${bottleneck.text}.`, bottleneck.remedy?.text ?? '')
+      : '';
+  return { type: 'unexpected', text: `${damage.clause}.`, detail: join(reason || example, causesOf(others), outage) };
 }
 
 /** For a sale whose checks have passed. Its text can be empty if requests failed. */
@@ -262,7 +293,7 @@ function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
     const { allTakenMs } = attempt.figures;
     return { type: 'unknown', text, detail: join(allTakenMs ? `${allTakenText(allTakenMs)}.` : rates, cause) };
   }
-  const requests = requestSentence(attempt);
+  const requests = join(requestSentence(attempt), declinedSentence(attempt));
   const missed = judgeThresholds(load.thresholds, attempt).find(({ held }) => !held);
   if (missed !== undefined) {
     const threshold = `A threshold was missed: ${thresholdText(missed)}.`;

@@ -39,6 +39,21 @@ it.each<[Partial<Attempt>, number, RegExp]>([
     0,
     /^The shop accepted.* 3 of 10,000 buyers \(under 1 %\) failed: it is full\.\n/,
   ],
+  [{ figures: { failedBuyers: 500 } }, 0, /^500 of 10,000 buyers \(5 %\) failed\.\n/],
+  [
+    {
+      failures,
+      buyerFailures: [{ reason: 'x', count: 500, explanation: 'they left' }],
+      figures: { failedBuyers: 500 },
+    },
+    0,
+    /^500 of 10,000 buyers \(5 %\) failed: they left\.\n/,
+  ],
+  [
+    { ...lost, bottleneck: { type: 'failure', cause: 'failover', text: 'a failover' } },
+    1,
+    /The brokers had a failover\.$/,
+  ],
   [{ failures, bottleneck }, 0, /^Orders waited.* 3 requests failed: it is full\.\n/],
   [
     { figures: { connectionLimit: 512, heldBackBuyers: 900 } },
@@ -113,6 +128,22 @@ it.each([
   ],
 ])('L20 a difference is a regression only if it exceeds the noise: %#', (before, after, exitCode, text) => {
   expect(compareLoads(loadTest(...before), loadTest(...after))).toMatchObject({
+    exitCode,
+    headline: expect.stringMatching(text),
+  });
+});
+
+const hall = { seats: 12, freeSeats: 12, checksum: 'a' };
+
+it.each<[Partial<Attempt>, Partial<Attempt>, number, RegExp]>([
+  [{ hall }, { hall: { seats: 120, freeSeats: 120, checksum: 'b' } }, 2, /differ: hall 12 seats → 120 seats\.$/],
+  [{ details: { seats: 120 } }, { hall }, 2, /hall 120 seats → 12 seats/],
+  [{ hall }, { hall: { ...hall, checksum: 'b' } }, 2, /seating plan/],
+  [{ hall }, { hall: { ...hall, freeSeats: 5 }, figures: { soldOutBuyers: 3 } }, 2, /free seats 12 → 5/],
+  [{ hall }, { hall: { ...hall, freeSeats: 5 } }, 0, /settings are the same/],
+  [{}, { hall }, 0, /settings are the same/],
+])('L20 does not judge tests with different halls: %#', (before, after, exitCode, text) => {
+  expect(compareLoads(loadTest(before), loadTest(after))).toMatchObject({
     exitCode,
     headline: expect.stringMatching(text),
   });

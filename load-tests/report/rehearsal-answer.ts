@@ -14,6 +14,7 @@ const PACE_NAMES = {
   provider: 'the provider',
   api: 'the API',
   workers: 'the workers',
+  brokers: 'the brokers',
   generator: 'the generator',
 };
 

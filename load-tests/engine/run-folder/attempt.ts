@@ -71,6 +71,15 @@ export interface ShopSettings {
   readonly simulated?: Simulated | undefined;
 }
 
+/** The seats of a sale, on all its dates together. */
+export interface Hall {
+  readonly seats: number;
+  /** When the sale began. */
+  readonly freeSeats: number;
+  /** Of the names of the seats. Two events with the same seating plan have the same one. */
+  readonly checksum: string;
+}
+
 export interface FaultRecord {
   readonly name: string;
   /** Since the start of the measurement. */
@@ -125,6 +134,10 @@ export interface Cause {
   readonly isBehind?: true;
 }
 
+/** Whether the brokers were out of service for a while, instead of slow. */
+export const isBrokerOutage = ({ cause = '' }: Cause): boolean =>
+  ['failover', 'no-leader', 'few-replicas', 'stuck-followers', 'late-acks'].includes(cause);
+
 export interface Bottleneck extends Cause {
   readonly others?: readonly Cause[];
 }
@@ -160,11 +173,15 @@ export interface Measurement {
   readonly fault?: FaultRecord;
   /** Of a sale, the most frequent first. */
   readonly failures?: readonly Failure[];
+  /** The same for the buyers who gave up, whose requests need not have failed. Runs of earlier releases lack it. */
+  readonly buyerFailures?: readonly Failure[];
   readonly bottleneck?: Bottleneck;
   readonly rehearsal?: Rehearsal | undefined;
   readonly stages?: readonly OrderStage[];
   readonly confirmations?: readonly ConfirmationPoint[] | undefined;
   readonly shop?: ShopSettings;
+  /** Runs of earlier releases lack it. */
+  readonly hall?: Hall | undefined;
   /** The user stopped a load test. It has the figures up to then, and was not checked. */
   readonly isInterrupted?: true;
   /** Why the check of a load test could not run. The attempt has failed, but keeps its figures. */

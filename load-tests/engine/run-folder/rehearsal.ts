@@ -87,7 +87,7 @@ export interface StepErrors {
 }
 
 export interface Pace {
-  readonly setBy: 'fans' | 'queue' | 'provider' | 'api' | 'workers' | 'generator';
+  readonly setBy: 'fans' | 'queue' | 'provider' | 'api' | 'workers' | 'brokers' | 'generator';
   /** A sentence. */
   readonly text: string;
 }

@@ -200,7 +200,7 @@ function notes(cells: readonly Settings[]): readonly string[] {
   const all = cells.flatMap((settings) => [
     ...shortTimeoutsOf(settings).map(({ note }) => note),
     failsBroker(settings) &&
-      `The session timeout of ${settings['session-timeout'] / 1000} s determines most of the failover time.`,
+      `With a fault of the brokers, their session timeout is ${settings['session-timeout'] / 1000} s.`,
     settings.mode === 'sync' &&
       'With mode=sync, the booking API writes the rows itself. Only refunds and the ledger of the simulated payments use the brokers.',
     settings.mode === 'sync' &&

@@ -1,8 +1,10 @@
+import { crc32 } from 'node:zlib';
 import { eventIdOf, formatSeatId } from '@seatlog/booking';
 import { readEventFile } from '@seatlog/event-files';
 import { CommandError } from '@seatlog/runtime';
 import type { EventToSeed, SectionToSeed } from '@seatlog/provisioning';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
+import type { Hall } from '../../engine/run-folder/attempt.ts';
 
 /** In a tour, `event` is the first date, and the seats are those of all dates. */
 export interface SeatsOnSale {
@@ -51,6 +53,12 @@ export function createVenue(eventId: string, seats: number): Venue {
 /** Returns the events of a sale in the order of their seats. */
 export function eventIdsOf({ event, seatIds }: SeatsOnSale): string[] {
   return [...new Set([event.eventId, ...seatIds.map(eventIdOf)])];
+}
+
+/** The order of the seats does not matter. */
+export function hallOf(seatIds: readonly string[], freeSeats = seatIds.length): Hall {
+  const checksum = seatIds.reduce((sum, seatId) => (sum + crc32(seatId.slice(eventIdOf(seatId).length))) >>> 0, 0);
+  return { seats: seatIds.length, freeSeats, checksum: checksum.toString(16).padStart(8, '0') };
 }
 
 /** Divides the seats evenly among the dates. */

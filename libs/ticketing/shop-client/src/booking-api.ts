@@ -1,30 +1,16 @@
 /** Client of the booking API. Returns network errors as `NoResponse` instead of throwing, and retries no failure. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
+import { BankWait, type BankTimes } from './bank-wait.ts';
 import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
 import { Destination, OwnConnections } from './own-connections.ts';
 
-const CARD_TOKENS = { good: 'tok_ok', declined: 'tok_declined' } as const;
+/** `reliable` is spared the random faults of the simulated provider. */
+const CARD_TOKENS = { good: 'tok_ok', declined: 'tok_declined', reliable: 'tok_reliable' } as const;
 export type Card = keyof typeof CARD_TOKENS;
 
-/** Longer than the 80 s that a request to the provider may take. */
-const BANK_PATIENCE_MS = 90_000;
 const BANK_POLL_MS = 250;
-/** Responses to a repetition that say nothing about the order, which goes on. */
-const UNDECIDED_CODES: ReadonlySet<unknown> = new Set([
-  'RESERVATION_UNKNOWN',
-  'IDEMPOTENCY_IN_FLIGHT',
-  'OVERLOADED',
-  'TOO_MANY_REQUESTS',
-  'SEAT_LOCK_UNAVAILABLE',
-  'SHUTTING_DOWN',
-]);
-
-/** The bank is slow, and the order goes on. A repetition of the request gets its outcome. */
-export function isBankWorking({ body }: ApiResponse | NoResponse): boolean {
-  return body['reason'] === 'payment_processing';
-}
 
 function lacksContact({ status, body }: ApiResponse | NoResponse): boolean {
   const issues = status === 400 ? body['issues'] : null;
@@ -58,6 +44,8 @@ export interface BookingApiOptions {
   readonly keepAlive?: boolean;
   /** Lifts the limits per address, which all buyers of one machine would share. */
   readonly operatorSecret?: string | undefined;
+  /** How long a buyer waits at least for a payment that the bank has not decided. Default: as long as any can take. */
+  readonly bankPatienceMs?: number | undefined;
   readonly onResponse?: ((response: ApiResponse | NoResponse) => void) | undefined;
 }
 
@@ -66,6 +54,7 @@ interface Shop {
   readonly destination: Destination;
   /** Ids of the events that have refused an order without a name and an address. */
   readonly requireContact: Set<string>;
+  readonly bank: BankTimes;
 }
 
 export class BookingApi {
@@ -75,7 +64,10 @@ export class BookingApi {
 
   /** `connections` is the size of its pool. Only `forBuyer` and `through` pass the other types. */
   constructor(url: string | Shop, connections: number | Transport, options: BookingApiOptions = {}) {
-    this.#shop = typeof url === 'string' ? { destination: new Destination(url), requireContact: new Set() } : url;
+    this.#shop =
+      typeof url === 'string'
+        ? { destination: new Destination(url), requireContact: new Set(), bank: { patienceMs: options.bankPatienceMs } }
+        : url;
     this.#client =
       typeof connections === 'number'
         ? new HttpClient(this.#shop.destination.url, connections, options.keepAlive ?? true)
@@ -121,18 +113,20 @@ export class BookingApi {
     return isPassed ? this.#order(request) : response;
   }
 
-  /** Like `reserve`, but waits for a slow bank, as the shop's page does. */
+  /** Call it before the first request of an order. */
+  waitForBank(): BankWait {
+    return new BankWait(this.#shop.bank);
+  }
+
+  /** Like `reserve`, but waits for a slow bank, as the shop's page does. If the buyer gives up, the bank is still working. */
   async reserveAndWait(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
-    const end = performance.now() + BANK_PATIENCE_MS;
-    let response = await this.reserve(request);
-    if (!isBankWorking(response)) return response;
-    do {
-      if (performance.now() > end)
-        return { status: null, body: {}, reason: 'the bank has not decided', code: 'ETIMEDOUT' };
+    const bank = this.waitForBank();
+    for (;;) {
+      const response = await this.reserve(request);
+      const state = bank.observe(response);
+      if (state !== 'working') return bank.undecided ?? response;
       await sleep(BANK_POLL_MS);
-      response = await this.reserve(request);
-    } while (UNDECIDED_CODES.has(response.body['code']));
-    return response;
+    }
   }
 
   #order(request: ReservationRequest): Promise<ApiResponse | NoResponse> {

@@ -51,7 +51,8 @@ export type Purchase = Omit<ReservationRequest, 'session'>;
 
 export type PurchaseResult =
   | { readonly type: 'accepted'; readonly order: Order }
-  | { readonly type: 'refused'; readonly status: number; readonly code: string }
+  /** `isUndecided`: the buyer gave up while the bank was still working. */
+  | { readonly type: 'refused'; readonly status: number; readonly code: string; readonly isUndecided?: true }
   | { readonly type: 'gave-up'; readonly reason: string };
 
 export interface BuyerOptions {
@@ -106,6 +107,7 @@ export class Buyer {
 
   async order(request: ReservationRequest): Promise<PurchaseResult> {
     const pause = this.pauseFor();
+    const bank = this.api.waitForBank();
     for (let attempt = 0; ; attempt += 1) {
       const begin = performance.now();
       const response = await this.api.reserve(request);
@@ -113,8 +115,9 @@ export class Buyer {
       this.#journal?.write(reserveEntry(request, outcomeOf(result), Date.now()));
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
-      if (isFinal || !(await pause(this.#options.retryDelayMs?.(response) ?? retryPauseMs(attempt, response))))
-        return result;
+      const stops = bank.observe(response) === 'given-up' || isFinal;
+      if (stops || !(await pause(this.#options.retryDelayMs?.(response) ?? retryPauseMs(attempt, response))))
+        return bank.undecided && result.type === 'refused' ? { ...result, isUndecided: true } : result;
     }
   }
 

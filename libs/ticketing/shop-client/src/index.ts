@@ -1,5 +1,6 @@
 /** The client and the behaviour of the simulated buyers in load tests, the smoke sale and the demo. */
-export { BookingApi, type Card, isBankWorking } from './booking-api.ts';
+export { isBankWorking } from './bank-wait.ts';
+export { BookingApi, type Card } from './booking-api.ts';
 export type { FanStep } from './browser.ts';
 export {
   Buyer,
@@ -19,6 +20,6 @@ export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
 export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
 export { Site, type SiteOptions } from './site.ts';
-export { type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
+export { GAVE_UP, type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
 export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';

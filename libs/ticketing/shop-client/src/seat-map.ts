@@ -7,7 +7,7 @@ const COMPARED_ROWS = 8;
 const MAX_AGE_MS = 1000;
 
 /** Returns the ids of the seats in a state, such as `.` for free. */
-export function seatIdsIn(eventId: string, rows: readonly ListedRow[], state: '.' | 's'): string[] {
+export function seatIdsIn(eventId: string, rows: readonly ListedRow[], state: '.' | 'h' | 's'): string[] {
   return rows.flatMap(({ section, row, from, states }) =>
     Array.from(states).flatMap((one, index) => (one === state ? `${eventId}:${section}-${row}-${from + index}` : [])),
   );

@@ -5,6 +5,7 @@
  */
 import type { Random } from '@seatlog/runtime';
 import type { Basket, Place } from '@seatlog/contracts';
+import type { Card } from './booking-api.ts';
 import type { Buyer, Order, PurchaseResult } from './buyer.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
 import type { SeatMap } from './seat-map.ts';
@@ -52,6 +53,8 @@ export interface VisitOptions {
   readonly userId: string;
   readonly email?: string;
   readonly wish: Wish;
+  /** Unless the wish says that it is declined. Default: `good`. */
+  readonly card?: Card;
   /** For an own choice, and for when the shop has no best seats left. */
   readonly seatMap?: SeatMap;
   /** Returns true if the buyer should leave instead of paying. */
@@ -65,6 +68,15 @@ export type VisitEnd =
   | { readonly type: 'left' | 'sold-out' }
   | { readonly type: 'failed'; readonly reason: string };
 
+/** Why a visit fails although no request has. */
+export const GAVE_UP = {
+  seats: 'other buyers kept taking the seats that they chose',
+  queue: 'the waiting room did not admit them in time',
+  payment: 'the payment provider had not decided their payment when they gave up',
+  cards: 'every card that they tried was declined',
+  again: 'the shop kept sending them back to the queue or to their basket',
+} as const;
+
 export const mayShop = ({ state }: Place): boolean => state === 'admitted' || state === 'not-needed';
 
 export const failed = (reason: unknown): VisitEnd => ({ type: 'failed', reason: String(reason) });
@@ -76,6 +88,8 @@ export class Visit {
   readonly #options: VisitOptions;
   protected session: string | null = null;
   #orders = 0;
+  /** The rounds that another buyer has ended by taking a seat. */
+  #lostSeats = 0;
 
   constructor(options: VisitOptions) {
     this.#options = options;
@@ -93,14 +107,11 @@ export class Visit {
   }
 
   async run(): Promise<VisitEnd> {
-    let end = failed('other buyers were faster');
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const result = (await this.reachSeats()) ?? (await this.#shop());
-      if (result === 'again') continue;
-      end = result;
-      break;
+      if (result !== 'again') return this.finish(result);
     }
-    return this.finish(end);
+    return this.finish(failed(2 * this.#lostSeats > MAX_ROUNDS ? GAVE_UP.seats : GAVE_UP.again));
   }
 
   /** Returns null once the buyer may choose seats, and otherwise why the visit has ended. */
@@ -108,7 +119,7 @@ export class Visit {
     const taken = await this.#enter();
     this.hasQueued ||= taken !== null && taken.state !== 'not-needed';
     const place = taken && (await waitForTurn(this.#inQueue(this.#options.buyer.pauseFor(MAX_WAIT_MS)), taken));
-    if (place === null) return failed('no place in the waiting room');
+    if (place === null) return failed(taken === null ? 'no place in the waiting room' : GAVE_UP.queue);
     return place.queue.phase === 'sold-out' && !mayShop(place) ? { type: 'sold-out' } : null;
   }
 
@@ -138,11 +149,16 @@ export class Visit {
     if (response === null || response.body['code'] === 'NO_SEATS_AVAILABLE') return { type: 'sold-out' };
     if (response.status !== 200) return reasonOf(response) === 'PLACE_REQUIRED' ? 'again' : failed(reasonOf(response));
     const basket = response.body as unknown as Basket;
-    if (basket.refused.length > 0) return 'again';
+    if (basket.refused.length > 0) return this.#loseSeat();
     const isPaying = (await this.think(basket)) && !wish.leaves && isCalledOff?.() !== true;
     const end = isPaying ? await this.pay(basket) : ({ type: 'left' } as const);
     if (end !== 'again' && end.type !== 'bought') await this.abandon(basket);
     return end;
+  }
+
+  #loseSeat(): 'again' {
+    this.#lostSeats += 1;
+    return 'again';
   }
 
   /** Returns null if the seat map shows no free seat. */
@@ -166,7 +182,7 @@ export class Visit {
   protected async pay(basket: Basket): Promise<VisitEnd | 'again'> {
     const { buyer, eventId, userId, email, wish, onOrder } = this.#options;
     const seatIds = basket.seats.map(({ seatId }) => seatId);
-    const card = wish.isDeclined && this.#orders === 0 ? 'declined' : 'good';
+    const card = wish.isDeclined && this.#orders === 0 ? 'declined' : (this.#options.card ?? 'good');
     this.#orders += 1;
     const order = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds, card } as const;
     const startedAt = performance.now();
@@ -180,9 +196,9 @@ export class Visit {
     onOrder?.(result, performance.now() - startedAt);
     if (result.type === 'accepted') return { type: 'bought', order: result.order };
     if (result.type === 'gave-up') return failed(result.reason);
-    if (result.code === 'PAYMENT_DECLINED' && this.#orders < MAX_ROUNDS) return this.pay(basket);
-    return ['PLACE_REQUIRED', 'SEAT_TAKEN', 'BASKET_GONE', 'TOTAL_CHANGED'].includes(result.code)
-      ? 'again'
-      : failed(result.code);
+    if (result.isUndecided) return failed(GAVE_UP.payment);
+    if (result.code === 'PAYMENT_DECLINED') return this.#orders < MAX_ROUNDS ? this.pay(basket) : failed(GAVE_UP.cards);
+    if (result.code === 'SEAT_TAKEN') return this.#loseSeat();
+    return ['PLACE_REQUIRED', 'BASKET_GONE', 'TOTAL_CHANGED'].includes(result.code) ? 'again' : failed(result.code);
   }
 }

@@ -4,7 +4,9 @@ import type { Clock } from '@seatlog/runtime';
 import {
   type ApiResponse,
   type BookingApi,
+  GAVE_UP,
   interpretResponse,
+  isBankWorking,
   type NoResponse,
   type Order,
   outcomeOf,
@@ -42,14 +44,14 @@ export class DirectBuyers {
     this.#options = options;
   }
 
-  /** Returns whether the buyer has failed. */
-  visit(api: BookingApi, buyer: DirectBuyer): Promise<boolean> {
+  /** Returns why the buyer has failed, or null. */
+  visit(api: BookingApi, buyer: DirectBuyer): Promise<string | null> {
     const { readers, polls } = this.#options.profile;
     const ordering = this.#order(api, buyer);
     return readers + polls === 0 ? ordering : this.#read(api, ordering);
   }
 
-  async #read(api: BookingApi, ordering: Promise<boolean>): Promise<boolean> {
+  async #read(api: BookingApi, ordering: Promise<string | null>): Promise<string | null> {
     const { tally, readEventId, profile } = this.#options;
     const readSeats = async (): Promise<void> =>
       tally.otherResponse('seatListReads', await api.downloadSeats(readEventId));
@@ -59,7 +61,7 @@ export class DirectBuyers {
     return ordering;
   }
 
-  async #order(api: BookingApi, buyer: DirectBuyer): Promise<boolean> {
+  async #order(api: BookingApi, buyer: DirectBuyer): Promise<string | null> {
     const { clock, eventId, journal, tally, onAccepted } = this.#options;
     const { type, seatIds, card, isLate, userId, session, scheduledAt } = buyer;
     if (session === '' && (type === 'abandon' || this.#doOrdersNeedSession)) {
@@ -83,12 +85,12 @@ export class DirectBuyers {
     const result = interpretResponse(request, response, respondedAt);
     const outcome = outcomeOf(result);
     tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
-    const hasFailed = this.#end(response, isLate);
+    const failure = this.#end(response, isLate);
     journal.push(reserveEntry(request, outcome, clock.now()));
-    if (result.type !== 'accepted') return hasFailed;
+    if (result.type !== 'accepted') return failure;
     const isCancelled = type === 'cancel' ? await this.#cancel(api, result.order) : undefined;
     onAccepted(result.order, clock.monotonic() - scheduledAt, sentAt - scheduledAt, isCancelled);
-    return false;
+    return null;
   }
 
   async #cancel(api: BookingApi, { orderId, token, request: { userId } }: Order): Promise<boolean> {
@@ -100,10 +102,10 @@ export class DirectBuyers {
   }
 
   /** `isLate`: earlier buyers have requested all seats. */
-  #end(response: ApiResponse | NoResponse, isLate = false): boolean {
-    const hasFailed = reasonOf(response) !== null;
-    if (hasFailed) this.#options.tally.count('failedBuyers');
+  #end(response: ApiResponse | NoResponse, isLate = false): string | null {
+    const failure = isBankWorking(response) ? GAVE_UP.payment : reasonOf(response);
+    if (failure !== null) this.#options.tally.count('failedBuyers');
     else if (isLate && response.status === 409) this.#options.tally.count('soldOutBuyers');
-    return hasFailed;
+    return failure;
   }
 }

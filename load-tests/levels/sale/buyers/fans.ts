@@ -96,7 +96,7 @@ export class Fans {
     const { habits, journal, tally, onSeatsBlocked } = this.#options;
     const failedSteps: FanStep[] = [];
     let state: FanState = 'waiting';
-    let wasUnanswered = false;
+    let lastFailure: ApiResponse | NoResponse | undefined;
     let wasDismissed = false;
     const { date, startsAtFrontPage } = this.#arrive();
     const wish = wishOf(habits, this.#wishes);
@@ -122,8 +122,8 @@ export class Fans {
         onSeatsBlocked(heldUntil - now);
       },
       onResponse: (step, response) => {
-        wasUnanswered = response.status === null;
-        if (!tally.request(response, true) || failedSteps.includes(step)) return;
+        lastFailure = tally.request(response, true) ? response : undefined;
+        if (lastFailure === undefined || failedSteps.includes(step)) return;
         if (failedSteps.push(step) === 1) this.figures.errorFans += 1;
         this.#countError(step, response);
       },
@@ -135,7 +135,7 @@ export class Fans {
     const end = await fan.run();
     if (wasDismissed && end.type === 'failed') return countVisit(fan, { type: 'left' }, this.figures);
     countVisit(fan, end, this.figures);
-    if (end.type === 'failed' && wasUnanswered) tally.count('noResponseBuyers');
+    if (end.type === 'failed') tally.gaveUp(end.reason, lastFailure);
     this.#countEnd(date, end);
   }
 
@@ -232,7 +232,10 @@ export class Fans {
       this.#ticketsMs.push(date.lastTicketMs);
       this.#take(end.order.request.seatIds, date.lastTicketMs);
       date.boughtSeats += end.order.request.seatIds.length;
-    } else if (end.type === 'failed') this.#gaveUp.set(end.reason, (this.#gaveUp.get(end.reason) ?? 0) + 1);
+    } else if (end.type === 'failed') {
+      const why = explain(end.reason);
+      this.#gaveUp.set(why, (this.#gaveUp.get(why) ?? 0) + 1);
+    }
   }
 }
 

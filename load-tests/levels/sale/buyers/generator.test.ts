@@ -108,6 +108,18 @@ describe('the generator', () => {
     expect([seen.length, new Set(seen.map(({ key }) => key)).size]).toEqual([3, 1]);
   });
 
+  it('counts a buyer who gives up on an undecided payment as failed because of the provider', async () => {
+    const working = { status: 503, code: 'RESERVATION_UNKNOWN', reason: 'payment_processing' };
+    const { url } = await scriptedApi(['accept', working]);
+    const { clock, run } = await startGenerator(url, { rate: 2, patience: 1 });
+    clock.advance(1000);
+    const failures = [{ reason: 'PAYMENT_UNDECIDED', count: 1, explanation: expect.stringContaining('provider') }];
+    expect(await run).toMatchObject({
+      ...{ failures, buyerFailures: failures },
+      otherRequests: { failedBuyers: 1, noResponseBuyers: 0 },
+    });
+  });
+
   it('requests the same seats with the same keys if the seed is the same', async () => {
     const first = await scriptedApi(['accept']);
     const second = await scriptedApi(['accept']);

@@ -4,7 +4,17 @@
  */
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
-import { BookingApi, createSession, type Order, outcomeOf, Site, type SiteOptions } from '@seatlog/shop-client';
+import {
+  type ApiResponse,
+  BookingApi,
+  type Card,
+  createSession,
+  type NoResponse,
+  type Order,
+  outcomeOf,
+  Site,
+  type SiteOptions,
+} from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../../engine/generator/arrival-schedule.ts';
 import { type Arrival, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
@@ -35,6 +45,9 @@ const ORDERING_SHARE = 0.7;
 
 /** The warm-up sells the seats of another event, so that the measurement starts with an empty hall. */
 export type Phase = 'warm-up' | 'measurement';
+
+/** The faults of the provider are meant for the measurement. In the warm-up, they would only keep it waiting. */
+const cardOf = (phase: Phase): Card => (phase === 'warm-up' ? 'reliable' : 'good');
 
 export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
   readonly settings: Pick<
@@ -161,6 +174,7 @@ export class Generator {
     this.#api = new BookingApi(job.bookingApiUrl, settings.connections, {
       keepAlive: settings['keep-alive'] === 'on',
       operatorSecret: job.operatorSecret,
+      bankPatienceMs: 1000 * settings.patience,
       onResponse: (response) => void this.#tally.request(response, behaviour.queues === true),
     });
     this.#requests = {
@@ -268,23 +282,32 @@ export class Generator {
     const visit: Buyers['visit'] = (userId, { index, scheduledAt }) => {
       const number = this.#earlierBuyers + index;
       const session = this.#sessions[number % this.#sessions.length] ?? '';
-      const buyer = { userId, number, session, scheduledAt, ...(requests[index] as SeatRequest) };
+      const request = requests[index] as SeatRequest;
+      const buyer = {
+        userId,
+        number,
+        session,
+        scheduledAt,
+        ...request,
+        card: request.card === 'good' ? cardOf(phase) : request.card,
+      };
       return this.#withClient(tally, (api) => ordering.visit(api, buyer));
     };
     return crowd ? { connection, visit, result: () => ({ crowd: crowd.figures() }) } : { connection: 'visit', visit };
   }
 
-  /** `visit` returns whether its buyer has failed. */
-  async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<boolean>): Promise<void> {
+  /** `visit` returns why its buyer has failed, or null. */
+  async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<string | null>): Promise<void> {
     const { crowd, patience, profile } = this.#job.settings;
     const queues = profiles[profile].queues === true;
-    let wasUnanswered = false;
+    let lastFailure: ApiResponse | NoResponse | undefined;
     const api = this.#api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response) => {
       // That is how a buyer without a session learns that this shop needs one.
       if (!queues && this.#sessions.length === 0 && response.body['code'] === 'SESSION_REQUIRED') return;
-      if (tally.request(response, queues)) wasUnanswered = response.status === null;
+      if (tally.request(response, queues)) lastFailure = response;
     });
-    if ((await visit(api)) && wasUnanswered) tally.count('noResponseBuyers');
+    const why = await visit(api);
+    if (why !== null) tally.gaveUp(why, lastFailure);
     if (crowd === 'on') void api.destroy();
   }
 
@@ -320,6 +343,7 @@ export class Generator {
       ...this.#visitOptions(phase),
       api: this.#api,
       habits: { ...parseMix(settings.mix), thinkMs: phase === 'warm-up' ? 0 : settings.think },
+      card: cardOf(phase),
       seed: seed + this.#earlierBuyers,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
     };

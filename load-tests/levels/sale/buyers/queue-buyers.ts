@@ -5,6 +5,7 @@ import type { ReservationOutcome } from '@seatlog/audit';
 import {
   type BookingApi,
   type Card,
+  GAVE_UP,
   interpretResponse,
   type ListedRow,
   outcomeOf,
@@ -43,8 +44,10 @@ interface Buyer extends QueueVisit {
   readonly userId: string;
 }
 
-/** `error`: an unexpected response, or none within the buyer's patience. */
-type End = 'bought' | 'sold-out' | 'left' | 'error';
+/** `error`: an unexpected response, or none within the buyer's patience. `undecided`: the same for the bank. */
+type End = 'bought' | 'sold-out' | 'left' | 'error' | 'undecided';
+
+const FAILURES: Partial<Record<End, string>> = { error: 'they were never served', undecided: GAVE_UP.payment };
 
 export class Crowd {
   readonly #options: CrowdOptions;
@@ -55,6 +58,7 @@ export class Crowd {
   readonly #admitted = new WeakSet<Buyer>();
   /** `errorPages` counts the buyers who were never served, or who got a response that the pages do not retry. */
   readonly #counts = { latePlaces: 0, queuedBuyers: 0, soldOutBuyers: 0, rejectedCheats: 0, errorPages: 0 };
+  #undecidedBuyers = 0;
   #orders = 0;
   /** When the first buyer saw that the event is sold out, and how much later the last of those who were waiting did. */
   #soldOutAt: number | null = null;
@@ -68,7 +72,7 @@ export class Crowd {
     const { p50, p99 } = this.#placeMs.figures();
     return {
       ...this.#counts,
-      failedBuyers: this.#counts.errorPages,
+      failedBuyers: this.#counts.errorPages + this.#undecidedBuyers,
       placeP50Ms: p50,
       placeP99Ms: p99,
       waitP99Ms: this.#waitMs.percentile(99),
@@ -77,18 +81,19 @@ export class Crowd {
     };
   }
 
-  /** The request only determines the number of seats and the first card. Returns whether the buyer has failed. */
-  async visit(api: BookingApi, request: DirectBuyer & { readonly number: number }): Promise<boolean> {
+  /** The request only determines the number of seats and the first card. Returns why the buyer has failed, or null. */
+  async visit(api: BookingApi, request: DirectBuyer & { readonly number: number }): Promise<string | null> {
     const { userId, number, scheduledAt } = request;
     const buyer = await this.#arrive(api, userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
     if (end === 'error') this.#counts.errorPages += 1;
-    if (end !== 'sold-out') return end === 'error';
+    if (end === 'undecided') this.#undecidedBuyers += 1;
+    if (end !== 'sold-out') return FAILURES[end] ?? null;
     const now = this.#options.clock.monotonic();
     this.#counts.soldOutBuyers += 1;
     this.#soldOutAt ??= now;
     if (scheduledAt < this.#soldOutAt) this.#soldOutSpreadMs = now - this.#soldOutAt;
-    return false;
+    return null;
   }
 
   async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
@@ -148,7 +153,8 @@ export class Crowd {
         if (seats.isSoldOut) return 'sold-out';
         if (!(await buyer.pause(SEAT_MAP_INTERVAL_MS))) return 'error';
         await seats.refresh();
-      } else if (outcome.type !== 'refused') return outcome.type === 'accepted' ? 'bought' : 'error';
+      } else if (outcome.type === 'undecided') return 'undecided';
+      else if (outcome.type !== 'refused') return outcome.type === 'accepted' ? 'bought' : 'error';
       else if (outcome.code === 'PLACE_REQUIRED') return 'needs-place';
       else if (outcome.code !== 'SEAT_TAKEN' && outcome.code !== 'PAYMENT_DECLINED') return 'error';
     }
@@ -162,7 +168,11 @@ export class Crowd {
   }
 
   /** Returns null if no seat is free. */
-  async #order(buyer: Buyer, count: number, card: Card): Promise<ReservationOutcome | null> {
+  async #order(
+    buyer: Buyer,
+    count: number,
+    card: Card,
+  ): Promise<ReservationOutcome | { readonly type: 'undecided' } | null> {
     const { api, userId, session, pause } = buyer;
     const { clock, eventId, seats, journal, onOrder } = this.#options;
     const seatIds = seats.take(count);
@@ -170,16 +180,21 @@ export class Crowd {
     this.#orders += 1;
     const request = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds, session, card };
     const sentAt = clock.monotonic();
+    const bank = api.waitForBank();
+    let hasGivenUp = false;
     const send = async () => {
       const response = await api.reserve(request);
+      hasGivenUp = bank.observe(response) === 'given-up';
       const outcome = outcomeOf(interpretResponse(request, response, clock.monotonic()));
       journal.push(reserveEntry(request, outcome, clock.now()));
       return response;
     };
-    const result = interpretResponse(request, await retryTransient(send, pause), clock.monotonic());
+    const last = await retryTransient(send, async (ms) => !hasGivenUp && pause(ms));
+    const result = interpretResponse(request, last, clock.monotonic());
     const outcome = outcomeOf(result);
     const tookMs = clock.monotonic() - sentAt;
     onOrder(result, tookMs);
+    if (bank.undecided) return { type: 'undecided' };
     if (outcome.type === 'accepted' && this.#admitted.has(buyer)) this.#orderMs.record(tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
     return outcome;

@@ -8,6 +8,7 @@ import { SeededRandom } from '@seatlog/runtime/testing';
 import {
   type BookingApi,
   Buyer,
+  type Card,
   type Habits,
   type PurchaseResult,
   SeatMap,
@@ -30,6 +31,7 @@ export interface ShoppersOptions extends VisitOptions {
   /** Reads the seat map that all buyers share. */
   readonly api: BookingApi;
   readonly habits: Habits;
+  readonly card: Card;
   readonly seed: number;
   /** Once it returns true, buyers who wait give up, and those who think leave. */
   readonly isCalledOff: () => boolean;
@@ -57,8 +59,8 @@ export class Shoppers {
     this.#seatMap = new SeatMap(api, eventId, new SeededRandom(seed + 1));
   }
 
-  /** Returns whether the buyer has failed. */
-  async visit(api: BookingApi, userId: string): Promise<boolean> {
+  /** Returns why the buyer has failed, or null. */
+  async visit(api: BookingApi, userId: string): Promise<string | null> {
     const { journal, isCalledOff } = this.#options;
     const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
     const buyer = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause });
@@ -66,6 +68,6 @@ export class Shoppers {
     const visit = new Visit({ ...this.#options, buyer, seatMap: this.#seatMap, userId, wish });
     const end = await visit.run();
     countVisit(visit, end, this.figures);
-    return end.type === 'failed';
+    return end.type === 'failed' ? end.reason : null;
   }
 }

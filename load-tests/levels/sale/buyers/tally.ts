@@ -1,8 +1,8 @@
 import type { ReservationOutcome } from '@seatlog/audit';
-import type { ApiResponse, NoResponse } from '@seatlog/shop-client';
+import { type ApiResponse, GAVE_UP, type NoResponse } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import type { Counts, Failure, Latency, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
-import { addFailures, explain, NOT_SENT, reasonOf } from '../outcomes/failures.ts';
+import { addFailures, explain, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../outcomes/failures.ts';
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
@@ -25,6 +25,7 @@ export const byLatency = <Value>(valueOf: (name: keyof Latencies<Value>) => Valu
 export interface TallyResult extends Latencies<Latency> {
   readonly counts: Omit<Counts, 'delivered'>;
   readonly failures: readonly Failure[];
+  readonly buyerFailures: readonly Failure[];
   readonly generatorDelayP99Ms: number;
   readonly otherRequests: Tally['otherRequests'];
 }
@@ -51,12 +52,28 @@ export class Tally {
   readonly #latencies = byLatency(() => LatencyHistogram.empty());
   readonly #ofSecond = LatencyHistogram.empty();
   readonly #failures = new Map<string, { reason: string; count: number; explanation: string }>();
+  readonly #buyerFailures = new Map<string, Failure>();
   #failuresOfSecond = new Map<string, number>();
   #previous = { offered: 0, acked: 0 };
 
   dropped(): void {
     this.counts.dropped += 1;
     this.#failed(NOT_SENT);
+    this.#failedBuyer(NOT_SENT, explain(NOT_SENT));
+  }
+
+  /** Records why a buyer has failed: for a reason of `GAVE_UP`, or else because of the last request that failed. */
+  gaveUp(why: string, lastFailure?: ApiResponse | NoResponse): void {
+    const code = lastFailure && reasonOf(lastFailure);
+    if (why === GAVE_UP.payment) {
+      this.#failed(PAYMENT_UNDECIDED);
+      return this.#failedBuyer(PAYMENT_UNDECIDED, why);
+    }
+    // A buyer also leaves the queue if its requests keep failing.
+    const isOwn = why !== GAVE_UP.queue && Object.values<string>(GAVE_UP).includes(why);
+    if (isOwn || !code) return this.#failedBuyer(why, why);
+    if (lastFailure.status === null) this.count('noResponseBuyers');
+    this.#failedBuyer(code, explain(code, lastFailure));
   }
 
   /** Call it for every request, including retries. Returns whether it has failed. */
@@ -123,10 +140,17 @@ export class Tally {
     return {
       counts: { ...this.counts, refused: Object.fromEntries(this.#refused) },
       failures: addFailures([...this.#failures.values()]),
+      buyerFailures: addFailures([...this.#buyerFailures.values()]),
       ...byLatency((name) => this.#latencies[name].summary()),
       generatorDelayP99Ms: this.#latencies.generatorDelay.percentile(99),
       otherRequests: this.otherRequests,
     };
+  }
+
+  #failedBuyer(reason: string, explanation: string): void {
+    const known = this.#buyerFailures.get(reason);
+    if (known !== undefined || this.#buyerFailures.size < MAX_CODES)
+      this.#buyerFailures.set(reason, { reason, explanation, ...known, count: (known?.count ?? 0) + 1 });
   }
 
   #failed(code: string, response?: ApiResponse | NoResponse): void {

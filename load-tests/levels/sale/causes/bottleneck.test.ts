@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { causeSentences } from '../../../engine/statistics/cause-sentences.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { judgeSale } from './bottleneck.ts';
+import type { BrokerOutage } from './broker-outages.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 import { parseSteps } from './order-stages.ts';
 
@@ -83,6 +84,14 @@ const brokers = (second: object = {}) => ({
   brokers: [1, 2, 3].map((id) => ({ id, slowResponseMs: 9, busyMs: 2, timesBehindAlone: 1, ...(id === 2 && second) })),
 });
 const onMac = (size: number) => ({ shortAcceptQueue: { setting: 'kern.ipc.somaxconn', size } });
+/** Holds up the workers from second 2 to 5, like `stalled`. */
+const outage = (type: BrokerOutage['type'], change: Partial<BrokerOutage> = {}) => ({
+  ...brokers({ slowResponseMs: 1600 }),
+  outages: [{ type, from: 2000, to: 4700, brokers: [2], didRespond: false, hasEnded: true, ...change }],
+  sessionTimeoutMs: 3000,
+  minInsyncReplicas: 2,
+});
+const stalled = { stallMs: 3000, maxBatch: 500 };
 const slow = { seatMs: 100, batchMs: 0 };
 const fast = { rate: 900, workers: 1, seatMs: 2, maxBatch: 100 };
 
@@ -207,6 +216,39 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     /one of the 4 workers \(worker-4, with partitions 3 and 7\)/,
   ],
   [{ workerMs: 500, maxBatch: 500, rate: 400 }, {}, 'slow-worker', /\(partition 3\)/],
+  [
+    stalled,
+    outage('failover'),
+    'failover',
+    /broker 2 .* no leader for about 2\.7 s.*session timeout decides that .*\(3 s\) has passed/,
+  ],
+  [stalled, { ...outage('failover'), sessionTimeoutMs: 9000 }, 'failover', /new leader took over\.$/],
+  [stalled, { ...outage('failover'), sessionTimeoutMs: 1000 }, 'failover', /longer than the brokers' session timeout/],
+  [stalled, { ...outage('failover'), ...failing('RESERVATION_UNKNOWN') }, 'failover', /^(?!.*provider)/],
+  [stalled, { ...outage('failover'), ...failing('SEAT_LOCK_UNAVAILABLE') }, 'failover failure', /Another cause/],
+  [
+    { ...stalled, stallAt: 3000, payment: 800 },
+    outage('failover', { from: 3000, to: 5700 }),
+    'failover provider',
+    /took 800 ms/,
+  ],
+  [stalled, { ...outage('no-leader'), replicas: 1 }, 'no-leader', /until it was back.*one replica/],
+  [stalled, outage('no-leader', { hasEnded: false }), 'no-leader', /at least 2\.7 s\. The controller replaces/],
+  [
+    stalled,
+    outage('few-replicas', { brokers: [2, 3] }),
+    'few-replicas',
+    /brokers 2 and 3.*`min.insync.replicas` \(2\)/,
+  ],
+  [stalled, outage('stuck-followers'), 'stuck-followers', /broker 2 got no new records/],
+  [{}, { ...outage('failover'), ...brokers() }, 'none', /^Nothing/],
+  [
+    { stutterMs: 2000, batchMs: 400, maxBatch: 500 },
+    { brokers: undefined },
+    'late-acks',
+    /^(?!.*workers).*Set BROKERS/,
+  ],
+  [{}, failing('PAYMENT_UNDECIDED'), 'failure', /payment provider, which left payments undecided/],
   [{ workerMs: 900, partitions: 8 }, { owners: undefined }, 'slow-worker', /reads partitions 3 and 7/],
 ])('L8 L19 L24 a sale with %j and %j has the causes: %s', (model, signs, causes, text) => {
   const { bottleneck } = judge(model, signs);

@@ -2,6 +2,7 @@
 import type { AcceptQueue } from '../../../engine/machine/network-limits.ts';
 import type { Failure } from '../../../engine/run-folder/attempt.ts';
 import type { Decisions, OrderTimes, Period } from '../outcomes/confirmations.ts';
+import type { BrokerOutage } from './broker-outages.ts';
 
 export interface BrokerSigns {
   readonly id: number;
@@ -27,6 +28,10 @@ export interface ShopSigns {
   readonly workerNames?: Readonly<Record<number, string>> | undefined;
   /** Only if there are several, and the test can reach them. */
   readonly brokers?: readonly BrokerSigns[] | undefined;
+  /** Only if the test can reach the brokers, like their two configs. */
+  readonly outages?: readonly BrokerOutage[] | undefined;
+  readonly minInsyncReplicas?: number | undefined;
+  readonly sessionTimeoutMs?: number | undefined;
   /** How often any replica of a partition lacked records. */
   readonly replicasBehind?: number | undefined;
   /** How often the rate limit of the payment provider delayed or refused an order. */

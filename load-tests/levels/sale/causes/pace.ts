@@ -4,7 +4,7 @@
  * Behind a queue, orders are fast whatever limits the sale, so their times do not show it. A fan in the queue therefore
  * counts as waiting for whatever limited the queue in that second.
  */
-import type { Bottleneck } from '../../../engine/run-folder/attempt.ts';
+import { type Bottleneck, isBrokerOutage } from '../../../engine/run-folder/attempt.ts';
 import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
 import { duration, formatNumber } from '../../../engine/statistics/numbers.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
@@ -53,6 +53,14 @@ export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans)
   const { maxPaymentRate = 0 } = signs;
   const isAtRateLimit = maxPaymentRate > 0 && (fans.figures['pacePerSecond'] ?? 0) >= NEAR_LIMIT_SHARE * maxPaymentRate;
   const longest = longestPart(time);
+  // During an outage, fans seem to wait for whichever part waits for the brokers.
+  if (
+    isBrokerOutage(bottleneck) &&
+    causes.every((one) => isBrokerOutage(one) || one.cause === 'waiting-room') &&
+    longest !== 'fans' &&
+    longest !== 'queue'
+  )
+    return { setBy: 'brokers', text: 'The brokers set the pace, because orders had to wait for them.' };
   const setBy = longest !== 'fans' && isAtRateLimit && time.meanMs.provider >= MIN_WAIT_MS ? 'provider' : longest;
   const isRateLimited =
     isAtRateLimit ||

@@ -4,6 +4,7 @@ import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import type { Cause, Remedy } from '../../../engine/run-folder/attempt.ts';
 import { formatMs, formatNumber, formatPercent, plural } from '../../../engine/statistics/numbers.ts';
 import { workersFor } from '../../../engine/statistics/worker-theory.ts';
+import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import type { Facts, StageTime } from './facts.ts';
 import type { ShopSigns } from './measured-sale.ts';
 import type { Outliers } from './members.ts';
@@ -15,7 +16,7 @@ type Change = readonly [flag: string, value: string | number, words: string];
 const listOf = (names: readonly (string | number)[]): string => new Intl.ListFormat('en-GB').format(names.map(String));
 
 /** As in "partitions 3 and 7". */
-const numbered = (noun: string, numbers: readonly number[]): string =>
+export const numbered = (noun: string, numbers: readonly number[]): string =>
   `${noun}${numbers.length === 1 ? '' : 's'} ${listOf(numbers.toSorted((a, b) => a - b))}`;
 
 /** As in "one of the 4 workers". */
@@ -207,7 +208,15 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
     const remedy = remedyForRate(facts, change, facts.buyers.offeredRate);
     return causeOf('provider', 'provider-limit', 'the payment provider, which is at its rate limit', remedy);
   },
-  'provider-failure': () => causeOf('provider', 'failure', 'the payment provider, which failed'),
+  'provider-failure': ({ buyers }) =>
+    buyers.failure?.reason === PAYMENT_UNDECIDED
+      ? causeOf(
+          'provider',
+          'failure',
+          'the payment provider, which left payments undecided',
+          'After a server error or a timeout of the provider, the shop keeps the seats and goes on asking for the outcome, so that nobody pays twice.',
+        )
+      : causeOf('provider', 'failure', 'the payment provider, which failed'),
   ports: () =>
     causeOf(
       'generator',

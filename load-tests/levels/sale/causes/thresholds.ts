@@ -55,6 +55,22 @@ export const BUSY_BROKERS = {
   partitionsPerWorker: 100,
 };
 
+/** When the brokers count as out of service, instead of slow. */
+export const OUTAGE = {
+  /** Three rounds of the observer. A pause of a busy broker is shorter, and a restart takes longer. */
+  minMs: 700,
+  /** A follower that keeps up gets a record within a few round trips. */
+  minStuckMs: 400,
+  /** A crowd that saturates the machine can keep a healthy broker from running for a second. */
+  minInCrowdMs: 2000,
+  /** Without a sign from the brokers themselves, a shorter wait for them may be a pause of the machine. */
+  minLateAckMs: 1500,
+  /** A failover that the session timeout decides takes this share of it: less a heartbeat, and plus the election. */
+  ofSession: { min: 0.5, max: 1.25 },
+  /** A shorter or emptier part of the sale does not show what else is slow. */
+  minCalm: { ms: 2000, orders: 10 },
+};
+
 export const BACKLOG = {
   /** Of the slow orders. The shop's page shows a spinner for that long before buyers worry. */
   behindMs: 2000,

@@ -8,9 +8,11 @@ import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { median } from '../../../engine/statistics/median.ts';
 import { createQuietClient } from '../../faults/quiet-client.ts';
+import { absentBrokersOf, outagesOf, overlap, type StuckReplica } from '../causes/broker-outages.ts';
 import type { ShopSigns } from '../causes/measured-sale.ts';
 import { slowMeanOf } from '../causes/members.ts';
 import { MEMBER } from '../causes/thresholds.ts';
+import { PartitionObserver } from './partition-observer.ts';
 
 /** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
 const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
@@ -18,6 +20,10 @@ const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
 const MAX_ROUNDS = 10_000;
 const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
+/** So that the test notices at once when a broker is back. */
+const MAX_BACKOFF_MS = 100;
+/** How long before a period an outage may have begun, and still be measured whole. */
+const LOOK_BACK_MS = 60_000;
 const WORKER_GROUP = 'db-writer';
 /** Enough to compare the brokers. Asking for thousands of partitions would itself keep them busy. */
 const PROBED_PARTITIONS = Array.from({ length: 100 }, (_, partition) => ({ topic: reservationEvents.name, partition }));
@@ -41,6 +47,7 @@ export class BrokerObserver implements AsyncDisposable {
   readonly #frequentRounds: number;
   readonly #clients: KafkaClient[] = [];
   readonly #rounds: Round[] = [];
+  readonly #partitions = new PartitionObserver();
   readonly #stopping = new AbortController();
   #workerNames: Record<number, string> = {};
 
@@ -55,9 +62,27 @@ export class BrokerObserver implements AsyncDisposable {
     this.#observe().catch(() => undefined);
   }
 
-  signs(from: number, to: number): Pick<ShopSigns, 'brokers' | 'replicasBehind' | 'workerNames'> {
-    const rounds = this.#rounds.filter(({ at }) => at >= from && at <= to);
-    return { workerNames: this.#workerNames, ...compareBrokers(rounds, steadyNow()) };
+  signs(from: number, to: number): ShopSigns {
+    const now = steadyNow();
+    const { states, configs } = this.#partitions;
+    const recent = this.#rounds.filter(({ at }) => at >= from - LOOK_BACK_MS);
+    const outages = outagesOf(states, stuckReplicas(recent), configs.minInsyncReplicas, now);
+    const absent = absentBrokersOf(
+      states.filter(({ at }, index) => at <= to && (states[index + 1]?.at ?? now) >= from),
+    );
+    const { brokers, replicasBehind } = compareBrokers(
+      recent.filter(({ at }) => at >= from && at <= to),
+      now,
+    );
+    return {
+      workerNames: this.#workerNames,
+      ...configs,
+      outages: states.some(({ partitions }) => partitions.length > 0)
+        ? outages.filter((outage) => overlap(outage, { from, to }))
+        : undefined,
+      brokers: brokers?.filter(({ id }) => !absent.includes(id)),
+      replicasBehind,
+    };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -71,8 +96,11 @@ export class BrokerObserver implements AsyncDisposable {
     const { brokers } = await admin.describeCluster({ signal });
     signal.throwIfAborted();
     // A client asks any of its brokers for metadata, so a shared one would make all brokers look as slow as one.
-    const clients = brokers.map((broker) => [broker.id, this.#connect(formatAddress(broker))] as const);
-    if (clients.length > 1) this.#probeBrokers(clients).catch(() => undefined);
+    const connectToEach = () => brokers.map((broker) => [broker.id, this.#connect(formatAddress(broker))] as const);
+    if (brokers.length > 1) this.#probeBrokers(connectToEach()).catch(() => undefined);
+    const admins = new Map(connectToEach().map(([id, client]) => [id, client.admin()]));
+    this.#partitions.observe(admins, signal).catch(() => undefined);
+    await this.#partitions.readConfigs(admin, brokers[0]?.id ?? 0);
     for (;;) {
       const [group] = await admin.describeGroups([WORKER_GROUP], { timeoutMs: TIMEOUT_MS }).catch(() => []);
       for (const { groupInstanceId, clientId, assignment } of group?.members ?? [])
@@ -95,7 +123,12 @@ export class BrokerObserver implements AsyncDisposable {
   }
 
   #connect(brokers: string): KafkaClient {
-    const client = createQuietClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
+    const client = createQuietClient({
+      brokers,
+      clientId: 'seatlog-lab',
+      retryBackoffMaxMs: MAX_BACKOFF_MS,
+      ...securityFromEnvironment(),
+    });
     this.#clients.push(client);
     return client;
   }
@@ -147,19 +180,35 @@ function calmRounds(rounds: readonly Round[], now: number): Round[] {
 
 /** Returns the brokers that lacked records, for each round and partition in which any did. */
 function replicasBehind(rounds: readonly Round[]): number[][] {
+  return replicasOf(rounds)
+    .map((replicas) => replicas.flatMap(({ broker, isBehind }) => (isBehind ? broker : [])))
+    .filter((ids) => ids.length > 0);
+}
+
+/** Pure. Each one lasts from the first to the last round that has shown it, so the real time was a little longer. */
+export function stuckReplicas(rounds: readonly Round[]): StuckReplica[] {
+  const behind = replicasOf(rounds).flatMap((replicas) => replicas.filter(({ isBehind }) => isBehind));
+  return [...Map.groupBy(behind, ({ replica, size }) => `${replica} ${size}`).values()].flatMap(([first, ...later]) => {
+    const to = later.at(-1)?.at;
+    return first && to !== undefined ? { broker: first.broker, partition: first.partition, from: first.at, to } : [];
+  });
+}
+
+/** Returns the replicas of each round and partition. */
+function replicasOf(rounds: readonly Round[]) {
   const gaps = rounds.flatMap(({ at, probes }) => {
-    const logs = [...probes].flatMap(([id, { sentAt, sizes }]) =>
-      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ id, partition, size })) : [],
+    const logs = [...probes].flatMap(([broker, { sentAt, sizes }]) =>
+      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ at, broker, partition, size })) : [],
     );
     return [...Map.groupBy(logs, ({ partition }) => partition).values()].map((replicas) => {
       const largest = Math.max(...replicas.map(({ size }) => size));
-      return replicas.map(({ id, partition, size }) => ({ id, replica: `${id} ${partition}`, bytes: largest - size }));
+      return replicas.map((log) => ({ ...log, replica: `${log.broker} ${log.partition}`, bytes: largest - log.size }));
     });
   });
   // Brokers delete old segments at different times, so equal logs can have different sizes.
   const usual = new Map<string, number>();
   for (const { replica, bytes } of gaps.flat()) usual.set(replica, Math.min(bytes, usual.get(replica) ?? Infinity));
-  return gaps
-    .map((replicas) => replicas.flatMap(({ id, replica, bytes }) => (bytes > (usual.get(replica) ?? 0) ? id : [])))
-    .filter((ids) => ids.length > 0);
+  return gaps.map((replicas) =>
+    replicas.map((one) => ({ ...one, isBehind: one.bytes > (usual.get(one.replica) ?? 0) })),
+  );
 }

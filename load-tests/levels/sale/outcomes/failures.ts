@@ -1,5 +1,5 @@
 /** Names and explains the requests that fail. Pure. */
-import { type ApiResponse, isBankWorking, type NoResponse } from '@seatlog/shop-client';
+import { type ApiResponse, GAVE_UP, isBankWorking, type NoResponse } from '@seatlog/shop-client';
 import type { Failure } from '../../../engine/run-folder/attempt.ts';
 
 /** A shop that works gives these responses too. */
@@ -14,6 +14,10 @@ const MAX_DETAIL_LENGTH = 200;
 
 export const NOT_SENT = 'NOT_SENT';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
+/** The last request of a buyer who gave up while the bank was still working. */
+export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
+/** The shop reports it as a decline, but no bank has seen the card. */
+const PAYMENT_FAILED = 'PAYMENT_FAILED';
 /** The machine of the generator could not open the connection, so the shop never saw it. */
 const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE', 'ENOBUFS']);
 
@@ -29,9 +33,11 @@ const explanationsFor = (server?: string): Readonly<Record<string, string>> => (
   SEAT_MAP_WARMING: 'the shop is still loading its seats into Redis',
   STATUS_UNAVAILABLE: 'the shop cannot reach PostgreSQL',
   RESERVATION_NOT_WRITTEN: 'the brokers did not accept the order',
-  RESERVATION_UNKNOWN: 'the brokers or the payment provider did not respond in time',
+  RESERVATION_UNKNOWN: 'the shop did not learn the outcome of the order in time',
   WAITING_ROOM_UNAVAILABLE: 'the waiting room cannot reach the brokers',
-  PAYMENT_UNAVAILABLE: 'the payment provider did not respond',
+  PAYMENT_UNAVAILABLE: 'the payment provider was unavailable',
+  [PAYMENT_UNDECIDED]: GAVE_UP.payment,
+  [PAYMENT_FAILED]: 'the payment provider failed, and made no payment',
   PAYMENT_RATE_LIMITED: 'the payment provider is at its rate limit',
   HOLD_LIMIT_REACHED: 'a limit on unpaid seats applies; set OPERATOR_SECRET to lift the one per address',
   PLACE_REQUIRED: 'the waiting room is open, and these buyers do not queue; use --profile page',
@@ -47,6 +53,7 @@ export function reasonOf(response: ApiResponse | NoResponse, queues = false): st
   if (response.status < 300 || response.status === 304 || isBankWorking(response)) return null;
   const { code } = response.body;
   if (typeof code !== 'string' || !/^\w{1,60}$/.test(code)) return `HTTP_${response.status}`;
+  if (code === 'PAYMENT_DECLINED' && response.body['reason'] === 'provider_error') return PAYMENT_FAILED;
   return ORDINARY.has(code) || (queues && code === 'PLACE_REQUIRED') ? null : code;
 }
 

@@ -26,9 +26,9 @@ export async function placeOpeningOrder(order: OpeningOrder, journal: Journal): 
   });
 }
 
-/** Resolves when the order is confirmed. */
+/** Resolves when the order is confirmed. Its card is spared the faults of the provider, which are meant for the sale. */
 export async function buySeat(buyer: Buyer, userId: string, eventId: string, seatId: string): Promise<Order> {
-  const result = await buyer.reserve({ userId, eventId, idempotencyKey: userId, seatIds: [seatId], card: 'good' });
+  const result = await buyer.reserve({ userId, eventId, idempotencyKey: userId, seatIds: [seatId], card: 'reliable' });
   const status = result.type === 'accepted' ? await buyer.follow(result.order) : JSON.stringify(result);
   if (result.type === 'accepted' && status === 'CONFIRMED') return result.order;
   throw new Error(`The order of ${userId} was not confirmed: ${status}`);

@@ -12,23 +12,26 @@ interface ListedEvent {
 
 interface TestEvent {
   readonly free: readonly string[];
+  /** Held or sold. */
+  readonly taken: readonly string[];
   /** Undefined if the sale had opened when the events were listed. */
   readonly saleStartsAt: number | undefined;
 }
 
-/** Returns the free seats of all events, in their order. */
+/** Returns the seats of all events, in their order. */
 export async function openTestEvents(api: BookingApi, target: string, eventIds: readonly string[]): Promise<TestEvent> {
   const events = await listEvents(api, target);
   const now = Date.now();
   const first = await openTestEvent(api, events, eventIds[0], now);
   const later = await Array.fromAsync(eventIds.slice(1), async (eventId) => {
-    const { free, saleStartsAt } = await openTestEvent(api, events, eventId, now);
-    if (saleStartsAt === first.saleStartsAt) return free;
+    const event = await openTestEvent(api, events, eventId, now);
+    if (event.saleStartsAt === first.saleStartsAt) return event;
     throw new Error(
       `The sales of ${eventIds[0]} and ${eventId} open at different times. Give them the same saleStartsAt.`,
     );
   });
-  return { ...first, free: first.free.concat(...later) };
+  const all = [first, ...later];
+  return { ...first, free: all.flatMap(({ free }) => free), taken: all.flatMap(({ taken }) => taken) };
 }
 
 async function listEvents(api: BookingApi, target: string): Promise<readonly ListedEvent[]> {
@@ -69,8 +72,10 @@ async function openTestEvent(
   const seats = await api.seats(eventId);
   if (seats.status !== 200)
     throw new Error(`The seats of ${eventId} cannot be read: ${explain(reasonOf(seats) ?? '', seats)}.`);
-  const free = seatIdsIn(eventId, seats.body['rows'] as readonly ListedRow[], '.');
+  const rows = seats.body['rows'] as readonly ListedRow[];
+  const free = seatIdsIn(eventId, rows, '.');
+  const taken = [...seatIdsIn(eventId, rows, 'h'), ...seatIdsIn(eventId, rows, 's')];
   if (free.length === 0) throw new Error(`${eventId} is sold out: it has no free seat. Use another test event.`);
   const saleStartsAt = Date.parse(event.saleStartsAt ?? '');
-  return { free, saleStartsAt: saleStartsAt > now ? saleStartsAt : undefined };
+  return { free, taken, saleStartsAt: saleStartsAt > now ? saleStartsAt : undefined };
 }

@@ -38,6 +38,7 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     ...byLatency((name) => addLatencies([first[name], second[name]])),
     generatorDelayP99Ms: Math.max(first.generatorDelayP99Ms, second.generatorDelayP99Ms),
     failures: addFailures([...first.failures, ...second.failures]),
+    buyerFailures: addFailures([...first.buyerFailures, ...second.buyerFailures]),
     otherRequests: addNumbers(both.map(({ otherRequests }) => otherRequests)),
     shoppers: first.shoppers && second.shoppers && addNumbers([first.shoppers, second.shoppers]),
   };

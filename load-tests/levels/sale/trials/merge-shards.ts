@@ -79,6 +79,7 @@ export async function mergeShards(
     },
     confirmations: confirmations?.timeline,
     failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
+    buyerFailures: addFailures(attempts.flatMap(({ buyerFailures = [] }) => buyerFailures)),
     saturated: attempts.some(({ saturated }) => saturated),
     cpuMsPerThousand: {},
     series: addSeries(shards),

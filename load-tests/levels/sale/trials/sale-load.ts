@@ -320,7 +320,7 @@ export function judgeLoad(load: LoadMeasurement, plan: LoadPlan | undefined, set
 }
 
 function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMeasurement {
-  const { seconds, counts, fromSchedule, fromSend, failures, generatorDelayP99Ms } = load;
+  const { seconds, counts, fromSchedule, fromSend, failures, buyerFailures, generatorDelayP99Ms } = load;
   return {
     seconds,
     counts: { ...counts, delivered: 0 },
@@ -335,6 +335,7 @@ function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMea
       ...confirmations?.figures,
     },
     failures,
+    buyerFailures,
     generatorDelayP99Ms,
   };
 }

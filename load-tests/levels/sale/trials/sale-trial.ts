@@ -33,12 +33,12 @@ import { checkAccepted, hasKeptUp, SaleLoad } from './sale-load.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
-import { plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
+import { failsBroker, plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
 import { SaleTurns } from './sale-turns.ts';
 import { ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
 import { WorkerCounters } from '../observers/worker-counters.ts';
-import { eventIdsOf, type Venue } from '../venue.ts';
+import { eventIdsOf, hallOf, type Venue } from '../venue.ts';
 
 const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = ANY($1)';
 const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
@@ -90,8 +90,9 @@ export class SaleTrial implements Trial {
     const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
     this.#api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
     this.#samples = this.#resources.use(new OrderWatcher(this.#api));
-    // An experiment measures the CPU time of the brokers, which the requests of the observer would add to.
-    const access = { databaseUrl, brokers: context.plan.load && brokers };
+    // An experiment measures the CPU time of the brokers, which the requests of the observer would add to. With
+    // a fault of the brokers, it matters more to see what happens to them.
+    const access = { databaseUrl, brokers: context.plan.load || failsBroker(settings) ? brokers : undefined };
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
     this.#decisions = storedDecisions(databaseUrl, this.#eventIds, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
@@ -154,7 +155,10 @@ export class SaleTrial implements Trial {
     // The shop may stay open for its turns, and must be idle between them.
     await using _observer = this.#observer;
     const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, peakCores, signal);
-    return { shop: this.#shopSettings(false), ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
+    const { definition, openingSeatId, seatIds } = this.#venue;
+    // The opening order takes a seat of an event file. A generated hall has an extra one.
+    const hall = hallOf(definition ? [openingSeatId, ...seatIds] : seatIds);
+    return { shop: this.#shopSettings(false), hall, ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
   }
 
   async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {

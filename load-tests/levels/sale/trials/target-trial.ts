@@ -10,7 +10,7 @@ import type { Simulated } from '@seatlog/view-contracts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
-import type { Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
+import type { Hall, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
 import { jsonLines } from '../../../engine/run-folder/run-folder.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
 import { causeSentences } from '../../../engine/statistics/cause-sentences.ts';
@@ -37,6 +37,7 @@ import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts
 import { storedDecisions } from '../observers/stored-decisions.ts';
 import type { TallySecond } from '../buyers/tally.ts';
 import { openTestEvents } from '../shop/target-event.ts';
+import { hallOf } from '../venue.ts';
 
 export const ORDERS_FILE = 'orders.jsonl';
 export const JOURNAL_FILE = 'journal.jsonl';
@@ -78,6 +79,7 @@ export class TargetTrial implements Trial {
   readonly #readsDecisions: boolean;
   readonly #orders: AcceptedOrder[] = [];
   #saleStartsAt: number | undefined;
+  #hall: Hall | undefined;
   #result: LoadResult | null = null;
 
   constructor(context: SubjectContext, settings: Settings, round: Round, access: ShopAccess) {
@@ -136,7 +138,7 @@ export class TargetTrial implements Trial {
     if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
     // These files may be why the check has failed, and a second failure must not lose the figures.
     if (measurement.checkError !== undefined) await this.#writeFiles(this.#orders).catch(() => undefined);
-    return { shop, ...measurement };
+    return { shop, hall: this.#hall, ...measurement };
   }
 
   async #check(
@@ -242,7 +244,8 @@ export class TargetTrial implements Trial {
     const [eventId = ''] = this.#eventIds;
     const { shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
     const { profile, seats, rate, seconds } = this.#settings;
-    const { free, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
+    const { free, taken, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
+    this.#hall = hallOf([...free, ...taken], free.length);
     if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
     if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
       throw new Error(

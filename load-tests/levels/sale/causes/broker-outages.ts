@@ -1,0 +1,158 @@
+/** Finds the times in which the brokers could not commit orders, from what the test has seen of them. Pure. */
+import { OUTAGE } from './thresholds.ts';
+
+/** It holds from `at` until the next state. */
+export interface ClusterState {
+  readonly at: number;
+  /** The brokers that did not respond to the test. */
+  readonly silent: readonly number[];
+  readonly partitions: readonly {
+    readonly partition: number;
+    readonly leader: number | null;
+    readonly isr: readonly number[];
+    readonly replicas: number;
+  }[];
+}
+
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A replica lacked records that another one had, and its log did not grow. */
+export interface StuckReplica extends Span {
+  readonly broker: number;
+  readonly partition: number;
+}
+
+export interface BrokerOutage extends Span {
+  /**
+   * `failover`: other brokers took the partitions over. `no-leader`: their leaders came back, or are still missing.
+   * `few-replicas`: fewer replicas worked than `min.insync.replicas`. `stuck-followers`: members of the ISR got no records.
+   * `late-acks`: only the orders show it, because the test cannot reach the brokers or saw nothing wrong with them.
+   */
+  readonly type: 'failover' | 'no-leader' | 'few-replicas' | 'stuck-followers' | 'late-acks';
+  /** The brokers that were missing. */
+  readonly brokers: readonly number[];
+  /** They responded to the test all the time, so only other brokers could not reach them. */
+  readonly didRespond: boolean;
+  /** False if it lasted until the end of the observation. */
+  readonly hasEnded: boolean;
+}
+
+type Period = ClusterState & Span;
+
+export const lengthOf = ({ from, to }: Span): number => to - from;
+export const overlap = (a: Span, b: Span): boolean => a.from <= b.to && b.from <= a.to;
+
+export function outagesOf(
+  states: readonly ClusterState[],
+  stuck: readonly StuckReplica[],
+  minInsyncReplicas: number | undefined,
+  now: number,
+): BrokerOutage[] {
+  const periods = states.map((state, index) => ({ ...state, from: state.at, to: states[index + 1]?.at ?? now }));
+  const isLong = (outage: Span): boolean => lengthOf(outage) >= OUTAGE.minMs;
+  const outages = [
+    ...merged([...missingLeaders(periods), ...isolatedLeaders(periods, stuck)].filter(isLong)),
+    ...merged(periods.flatMap((period) => fewReplicas(period, minInsyncReplicas))).filter(isLong),
+  ];
+  // Without a leader, every follower is stuck.
+  const ofFollowers = merged(stuckFollowers(periods, stuck)).filter(
+    ({ from }) => !outages.some((outage) => from >= outage.from - OUTAGE.minStuckMs && from <= outage.to),
+  );
+  return [...outages, ...ofFollowers].map((outage) => ({ ...outage, hasEnded: outage.to < now }));
+}
+
+type Found = Omit<BrokerOutage, 'hasEnded'>;
+
+/** Joins the outages that overlap. If any of them was a failover, the result is one. */
+export function merged(outages: readonly Found[]): Found[] {
+  const all: Found[] = [];
+  for (const next of outages.toSorted((a, b) => a.from - b.from)) {
+    const last = all.at(-1);
+    if (last === undefined || !overlap(last, next)) all.push(next);
+    else
+      all[all.length - 1] = {
+        type: next.type === 'failover' ? next.type : last.type,
+        from: last.from,
+        to: Math.max(last.to, next.to),
+        brokers: [...new Set([...last.brokers, ...next.brokers])],
+        didRespond: last.didRespond && next.didRespond,
+      };
+  }
+  return all;
+}
+
+/** The times in which a partition had no leader, or one that did not respond. */
+function missingLeaders(periods: readonly Period[]): Found[] {
+  const ended: Found[] = [];
+  const open = new Map<number, Found>();
+  const leaders = new Map<number, number>();
+  for (const { from, to, silent, partitions } of periods) {
+    for (const { partition, leader } of partitions) {
+      const previous = leaders.get(partition) ?? leader;
+      const outage = open.get(partition);
+      if (leader === null || silent.includes(leader)) {
+        const brokers = previous === null ? [] : [previous];
+        open.set(partition, { type: 'no-leader', from, brokers, didRespond: false, ...outage, to });
+      } else if (outage !== undefined) {
+        ended.push({ ...outage, type: outage.brokers.includes(leader) ? 'no-leader' : 'failover' });
+        open.delete(partition);
+      }
+      if (leader !== null) leaders.set(partition, leader);
+    }
+  }
+  return [...ended, ...open.values()];
+}
+
+/**
+ * A leader that only clients can reach looks healthy until it is replaced. It was cut off since its followers, or it
+ * itself as a follower, stopped getting records.
+ */
+function isolatedLeaders(periods: readonly Period[], stuck: readonly StuckReplica[]): Found[] {
+  return periods.flatMap(({ from: to, partitions }, index) => {
+    const before = periods[index - 1];
+    const moved = (before?.partitions ?? []).filter(({ leader }, at) => leader !== partitions[at]?.leader);
+    return [...Map.groupBy(moved, ({ leader }) => leader)].flatMap(([leader, led]) => {
+      if (leader === null || before?.silent.includes(leader)) return [];
+      const own = stuck.filter(
+        (one) =>
+          overlap(one, { from: to - OUTAGE.minMs, to }) &&
+          (one.broker === leader || led.some(({ partition }) => partition === one.partition)),
+      );
+      const from = Math.min(to, ...own.map((one) => one.from));
+      return { type: 'failover', from, to, brokers: [leader], didRespond: true } as const;
+    });
+  });
+}
+
+/** A replica that is silent stays in the ISR for a while, but it acknowledges nothing. */
+function fewReplicas({ from, to, silent, partitions }: Period, minInsyncReplicas = 0): Found[] {
+  const isShort = partitions.some(
+    ({ leader, isr, replicas }) =>
+      leader !== null &&
+      !silent.includes(leader) &&
+      isr.filter((id) => !silent.includes(id)).length < Math.min(minInsyncReplicas, replicas),
+  );
+  return isShort ? [{ type: 'few-replicas', from, to, brokers: silent, didRespond: silent.length === 0 }] : [];
+}
+
+/** Only a follower in the ISR holds up orders. One that is silent is a slow broker, which has a finding of its own. */
+function stuckFollowers(periods: readonly Period[], stuck: readonly StuckReplica[]): Found[] {
+  const long = stuck.filter((one) => lengthOf(one) >= OUTAGE.minStuckMs);
+  return long.flatMap(({ from, to, broker, partition }) => {
+    const during = periods.filter((period) => overlap(period, { from, to }));
+    const isInSync = during[0]?.partitions.some((one) => one.partition === partition && one.isr.includes(broker));
+    if (!isInSync || during.some(({ silent }) => silent.includes(broker))) return [];
+    return { type: 'stuck-followers', from, to, brokers: [broker], didRespond: true } as const;
+  });
+}
+
+/** The brokers that were silent after they had left every ISR, as after a shutdown. No order waits for such a broker. */
+export function absentBrokersOf(states: readonly ClusterState[]): number[] {
+  const absent = states.flatMap(({ silent, partitions }) =>
+    silent.filter((id) => !partitions.some(({ isr }) => isr.includes(id))),
+  );
+  return [...new Set(absent)];
+}
