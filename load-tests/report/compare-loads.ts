@@ -44,6 +44,10 @@ const OF_THE_BUYERS = new Set([
   'crowd',
   'patience',
   'fault',
+  'seats',
+  'hall',
+  'seating plan',
+  'free seats',
 ]);
 
 interface FigureChange {
@@ -75,7 +79,10 @@ export interface LoadComparison {
 export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERANCE): LoadComparison {
   const earlier = completeAttempts(before);
   const later = completeAttempts(after);
-  const differences = differencesOf(settingsOf(before, earlier), settingsOf(after, later));
+  const differences = [
+    ...differencesOf(settingsOf(before, earlier), settingsOf(after, later)),
+    ...hallDifferences([before, earlier], [after, later]),
+  ];
   const isComparable = !differences.some(({ name }) => OF_THE_BUYERS.has(name));
   const sides = [
     { attempts: earlier, isSimulated: waitingFiguresOf(before.plan).length > 0 },
@@ -88,7 +95,7 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
       ? [ExitCode.UNEXPECTED, `The later test has a new failure: ${failure}`]
       : isComparable
         ? judge(figures, COMPARED[kindOf(sides[1])].main, newlyMissed(after, earlier, later), tolerance)
-        : [ExitCode.NO_RESULT, 'The speeds cannot be compared, because the tests had different loads.'];
+        : [ExitCode.NO_RESULT, 'The speeds cannot be compared, because the tests had different loads or halls.'];
   const changed = differences.map((one) => `${one.name} ${one.before} → ${one.after}`);
   const ofSingleTests = sides.some(isSaturated)
     ? 'The machine was saturated, so single tests differ by chance.'
@@ -136,6 +143,29 @@ function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string
     'find-limit': findsLimit ? 'on' : 'off',
     machine: `${plural(cores, 'core')} (${cpu}) with Node.js ${node}`,
   };
+}
+
+/** A running shop has fewer free seats with each test, which matters only if they ran out. */
+function hallDifferences(...tests: (readonly [Run, readonly Attempt[]])[]): LoadComparison['differences'] {
+  const ranOut = tests.some(([, attempts]) =>
+    attempts.some(({ figures }) => figures['soldOutBuyers'] || figures['allTakenMs'] !== undefined),
+  );
+  const halls = tests.map(([{ plan }, [attempt]]) => {
+    const { seats = formerSeats(plan, attempt), checksum, freeSeats } = attempt?.hall ?? {};
+    return {
+      hall: seats === undefined ? undefined : plural(seats, 'seat'),
+      'seating plan': checksum,
+      'free seats': ranOut ? freeSeats : undefined,
+    };
+  });
+  // The first one implies the others.
+  return differencesOf(...halls).slice(0, 1);
+}
+
+/** Earlier releases recorded only the seats of a temporary shop, without that of the opening order. */
+function formerSeats({ load }: Run['plan'], attempt: Attempt | undefined): number | undefined {
+  const { seats } = (attempt?.details ?? {}) as { readonly seats?: number };
+  return seats === undefined || load?.event === undefined ? seats : seats + 1;
 }
 
 function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): LoadComparison['differences'] {

@@ -20,7 +20,7 @@ stores for the full audit; without a target, these servers are used instead of n
 Without a target, a list such as --partitions 1,2,4 or --acks 1,all compares its values.`;
 
 const COMPARE_NOTES = `
-Exit code: 0 not worse, 1 a new loss or failed check, 2 the tests had different loads or no result, 99 a figure is worse.
+Exit code: 0 not worse, 1 a new loss or failed check, 2 the tests had different loads or halls, or no result, 99 a figure is worse.
 Unless the output is a terminal, its last line is JSON.`;
 
 const MAX_FANS = 300_000;
