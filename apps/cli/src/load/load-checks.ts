@@ -9,7 +9,7 @@ import { OperationError, UsageError } from '../failures.ts';
  * The processes of a temporary shop inherit the limit. With fewer than `start`, its broker has no room for the topics. With
  * fewer than `crowd`, its API can run out of connections to the buyers, the provider and its stores.
  */
-const MIN_OPEN_FILES = { start: 256, crowd: 1024 };
+const MIN_OPEN_FILES = { start: 64, crowd: 1024 };
 const RAISE = 'raise it with `ulimit -n 65536`, which may need root';
 
 /** Leaves the file as it is, because a CI server would take an empty one for a broken result. */
@@ -30,7 +30,7 @@ export function checkOpenFiles({ load, cells }: Plan, maxFiles: number, warn: (l
   const limit = `The limit of open files is ${maxFiles}`;
   const hasOwnShop = load?.target === undefined;
   if (hasOwnShop && maxFiles < MIN_OPEN_FILES.start)
-    throw new OperationError(`${limit}, and a temporary shop needs ${MIN_OPEN_FILES.start} to start.`, RAISE);
+    throw new OperationError(`${limit}, and a temporary shop cannot start with so few.`, RAISE);
   const fans = Math.max(
     ...cells.map(({ settings: { profile, rate, seconds } }) => (profile === 'fans' ? Number(rate) * seconds : 0)),
   );
