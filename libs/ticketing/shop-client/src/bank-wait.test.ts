@@ -8,7 +8,6 @@ it.each([
   ['others are paid at once', 10_000, 50, 10_000],
   ['the bank is slow for others too', 10_000, 8000, 24_000],
   ['no order has been accepted', 10_000, undefined, 90_000],
-  ['no patience is set', undefined, 50, 90_000],
 ])('a buyer gives up on an undecided payment in time if %s', (_, patienceMs, otherMs, limitMs) => {
   const times: BankTimes = { patienceMs };
   if (otherMs !== undefined) new BankWait(times, 0).observe(response(202), otherMs);
@@ -20,5 +19,6 @@ it('the payment stays undecided until a response is about its outcome', () => {
   const wait = new BankWait({ patienceMs: undefined }, 0);
   const busy = response(503, { code: 'OVERLOADED' });
   const states = [busy, working, busy, response(402, { code: 'PAYMENT_DECLINED' })].map((one) => wait.observe(one, 1));
+  expect(new BankWait({ patienceMs: undefined, slowestMs: 50 }, 0).observe(working, 200_000)).toBe('working');
   expect(states).toEqual(['not-working', 'working', 'working', 'not-working']);
 });

@@ -6,7 +6,7 @@
 import type { ApiResponse, NoResponse } from './http-client.ts';
 
 /** Longer than the 80 s that a request to the provider may take. */
-const MAX_WAIT_MS = 90_000;
+export const MAX_BANK_WAIT_MS = 90_000;
 /** A payment may take this many times as long as the slowest one so far. */
 const SLOWER_FACTOR = 3;
 /** Responses to a repetition that say nothing about the order, which goes on. */
@@ -26,7 +26,7 @@ export function isBankWorking({ body }: ApiResponse | NoResponse): boolean {
 
 /** What all buyers of a shop share. */
 export interface BankTimes {
-  /** No buyer gives up sooner. */
+  /** No buyer gives up sooner. Without it, only the caller's own limit applies. */
   readonly patienceMs: number | undefined;
   /** Of the accepted orders. */
   slowestMs?: number;
@@ -46,13 +46,13 @@ export class BankWait {
 
   /** Call it with each response to the order. `given-up`: the bank is still working, and the buyer leaves. */
   observe(response: ApiResponse | NoResponse, now = performance.now()): 'not-working' | 'working' | 'given-up' {
-    const { patienceMs = MAX_WAIT_MS, slowestMs } = this.#times;
+    const { patienceMs = Infinity, slowestMs } = this.#times;
     const waitedMs = now - this.#startedAt;
     if (response.status === 202) this.#times.slowestMs = Math.max(slowestMs ?? 0, waitedMs);
     if (isBankWorking(response)) this.undecided = response;
     else if (!UNDECIDED_CODES.has(response.body['code'])) this.undecided = null;
     if (this.undecided === null) return 'not-working';
-    const limitMs = Math.max(patienceMs, Math.min(MAX_WAIT_MS, SLOWER_FACTOR * (slowestMs ?? Infinity)));
+    const limitMs = Math.max(patienceMs, Math.min(MAX_BANK_WAIT_MS, SLOWER_FACTOR * (slowestMs ?? Infinity)));
     return waitedMs < limitMs ? 'working' : 'given-up';
   }
 }

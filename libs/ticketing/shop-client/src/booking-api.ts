@@ -1,7 +1,7 @@
 /** Client of the booking API. Returns network errors as `NoResponse` instead of throwing, and retries no failure. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { BankWait, type BankTimes } from './bank-wait.ts';
+import { BankWait, type BankTimes, MAX_BANK_WAIT_MS } from './bank-wait.ts';
 import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
 import { Destination, OwnConnections } from './own-connections.ts';
@@ -44,7 +44,7 @@ export interface BookingApiOptions {
   readonly keepAlive?: boolean;
   /** Lifts the limits per address, which all buyers of one machine would share. */
   readonly operatorSecret?: string | undefined;
-  /** How long a buyer waits at least for a payment that the bank has not decided. Default: as long as any can take. */
+  /** After this time, a buyer may give up on a payment that the bank has not decided. See `BankWait`. */
   readonly bankPatienceMs?: number | undefined;
   readonly onResponse?: ((response: ApiResponse | NoResponse) => void) | undefined;
 }
@@ -120,11 +120,12 @@ export class BookingApi {
 
   /** Like `reserve`, but waits for a slow bank, as the shop's page does. If the buyer gives up, the bank is still working. */
   async reserveAndWait(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
+    const end = performance.now() + MAX_BANK_WAIT_MS;
     const bank = this.waitForBank();
     for (;;) {
       const response = await this.reserve(request);
       const state = bank.observe(response);
-      if (state !== 'working') return bank.undecided ?? response;
+      if (state !== 'working' || performance.now() > end) return bank.undecided ?? response;
       await sleep(BANK_POLL_MS);
     }
   }
