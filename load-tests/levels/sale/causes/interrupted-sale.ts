@@ -24,10 +24,11 @@ export function noticedOutages(sale: MeasuredSale): BrokerOutage[] {
   const { outages = [], orders, failures } = sale;
   const isCrowded = failures.some(({ reason }) => reason === 'OVERLOADED');
   const hasSymptoms = failures.some(({ reason }) => SYMPTOMS.test(reason));
+  const selling = { from: sale.beganAt - OUTAGE.maxFailureDelayMs, to: sale.beganAt + sale.sellingMs };
   const isNoticed = (outage: BrokerOutage): boolean => {
     if (isCrowded && outage.type !== 'failover' && lengthOf(outage) < OUTAGE.minInCrowdMs) return false;
     const delays = (span: Span): boolean => overlap(span, outage) && lengthOf(span) >= NOTABLE_MS;
-    return hasSymptoms || orders.some((order) => delays(spanOf(sale, order)));
+    return (hasSymptoms && overlap(outage, selling)) || orders.some((order) => delays(spanOf(sale, order)));
   };
   const noticed = outages.filter(isNoticed);
   return (noticed.length > 0 || isCrowded ? noticed : lateAcks(sale)).sort((a, b) => lengthOf(b) - lengthOf(a));

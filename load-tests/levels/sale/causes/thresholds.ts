@@ -65,6 +65,8 @@ export const OUTAGE = {
   minInCrowdMs: 2000,
   /** Without a sign from the brokers themselves, a shorter wait for them may be a pause of the machine. */
   minLateAckMs: 1500,
+  /** The API waits this long for the brokers by default, so an order can fail that much later than their outage. */
+  maxFailureDelayMs: 5000,
   /** A failover that the session timeout decides takes this share of it: less a heartbeat, and plus the election. */
   ofSession: { min: 0.5, max: 1.25 },
   /** A shorter or emptier part of the sale does not show what else is slow. */

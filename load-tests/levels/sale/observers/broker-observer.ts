@@ -8,7 +8,7 @@ import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { median } from '../../../engine/statistics/median.ts';
 import { createQuietClient } from '../../faults/quiet-client.ts';
-import { absentBrokersOf, outagesOf, overlap, type StuckReplica } from '../causes/broker-outages.ts';
+import { absentBrokersOf, outagesOf, type StuckReplica } from '../causes/broker-outages.ts';
 import type { ShopSigns } from '../causes/measured-sale.ts';
 import { slowMeanOf } from '../causes/members.ts';
 import { MEMBER } from '../causes/thresholds.ts';
@@ -22,7 +22,7 @@ const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
 /** So that the test notices at once when a broker is back. */
 const MAX_BACKOFF_MS = 100;
-/** How long before a period an outage may have begun, and still be measured whole. */
+/** An outage that is this much older than a period may still hold up its orders. */
 const LOOK_BACK_MS = 60_000;
 const WORKER_GROUP = 'db-writer';
 /** Enough to compare the brokers. Asking for thousands of partitions would itself keep them busy. */
@@ -78,7 +78,7 @@ export class BrokerObserver implements AsyncDisposable {
       workerNames: this.#workerNames,
       ...configs,
       outages: states.some(({ partitions }) => partitions.length > 0)
-        ? outages.filter((outage) => overlap(outage, { from, to }))
+        ? outages.filter((outage) => outage.to >= from - LOOK_BACK_MS)
         : undefined,
       brokers: brokers?.filter(({ id }) => !absent.includes(id)),
       replicasBehind,
