@@ -69,6 +69,10 @@ export function explain(reason: string, response?: ApiResponse | NoResponse, ser
   return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
 }
 
+/** The shop goes on with such a payment, and may accept its order after the sale. */
+export const hasUndecidedPayments = (failures: readonly Failure[] = []): boolean =>
+  failures.some(({ reason }) => reason === PAYMENT_UNDECIDED);
+
 /** Returns one entry per reason, the most frequent first. */
 export function addFailures(failures: readonly Failure[]): Failure[] {
   return [...Map.groupBy(failures, ({ reason }) => reason).values()]

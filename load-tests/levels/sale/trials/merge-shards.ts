@@ -12,7 +12,7 @@ import { sum } from '../../../engine/statistics/sum.ts';
 import { addCounts, addLatencies, addNumbers } from './add-loads.ts';
 import type { ShopSigns } from '../causes/measured-sale.ts';
 import { measureConfirmations, type Period } from '../outcomes/confirmations.ts';
-import { addFailures } from '../outcomes/failures.ts';
+import { addFailures, hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import { type CheckedOrder, decisionsOf, outsideVerdict } from '../verdict/outside-check.ts';
 import { checkAccepted, judgeLoad } from './sale-load.ts';
@@ -56,6 +56,7 @@ export async function mergeShards(
           settings,
           settleMs: first.load.settleMs,
           signal,
+          expectsLateOrders: attempts.some(({ failures }) => hasUndecidedPayments(failures)),
         });
   const { shop } = first.attempt;
   const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;

@@ -5,7 +5,7 @@ import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import { abortable, CommandError, systemSleep } from '@seatlog/runtime';
-import { checkRedis, collectFacts, Journal, waitUntilIdle } from '@seatlog/audit';
+import { type AuditFacts, checkRedis, collectFacts, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
 import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
@@ -19,9 +19,10 @@ import { median } from '../../../engine/statistics/median.ts';
 import { theoryPerSecond } from '../../../engine/statistics/worker-theory.ts';
 import { setSwitches } from '../shop/api-switches.ts';
 import { type Decisions, PROMPT_MS } from '../outcomes/confirmations.ts';
+import { hasUndecidedPayments } from '../outcomes/failures.ts';
 import { saleFigures, saleVerdict, withEffect } from '../verdict/sale-verdict.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
-import { afterReconciliation } from '../verdict/full-audit.ts';
+import { afterReconciliation, withoutLateOrders } from '../verdict/full-audit.ts';
 import type { LoadResult } from '../buyers/generator.ts';
 import { mailFigures } from '../observers/mail-times.ts';
 import { parseMix, profiles } from '../buyers/profiles.ts';
@@ -219,6 +220,13 @@ export class SaleTrial implements Trial {
     }
   }
 
+  #collectFacts({ failures }: LoadResult, journal: readonly JournalEntry[], signal: AbortSignal): Promise<AuditFacts> {
+    const { endpoints } = this.#stack;
+    const collect = (): Promise<AuditFacts> => collectFacts(endpoints, journal);
+    if (!hasUndecidedPayments(failures)) return collect();
+    return withoutLateOrders(endpoints.brokers, () => waitUntilIdle(endpoints).then(collect), signal);
+  }
+
   async #audit(
     load: LoadResult,
     fault: FaultRecord | null,
@@ -239,7 +247,7 @@ export class SaleTrial implements Trial {
     await this.#workers.readWorkers();
     const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
     const journal = await this.#load.generator.call('journal');
-    const facts = await collectFacts(endpoints, [...this.#openingOrders.entries, ...journal, ...seen]);
+    const facts = await this.#collectFacts(load, [...this.#openingOrders.entries, ...journal, ...seen], signal);
     const rows = rowTimes(load, observed.decisions);
     const reconciled =
       this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;

@@ -17,7 +17,7 @@ import { causeSentences } from '../../../engine/statistics/cause-sentences.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { judgeSale } from '../causes/bottleneck.ts';
 import type { Decisions } from '../outcomes/confirmations.ts';
-import { addFailures, explain } from '../outcomes/failures.ts';
+import { addFailures, explain, hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
 import { mailFigures } from '../observers/mail-times.ts';
@@ -168,7 +168,8 @@ export class TargetTrial implements Trial {
     const outside = outsideVerdict(orders, seatMapViolations);
     const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
     if (stores !== undefined) onProgress('auditing the stores');
-    const sale = { journal, settings: this.#settings, settleMs, signal };
+    const expectsLateOrders = hasUndecidedPayments(result.failures);
+    const sale = { journal, settings: this.#settings, settleMs, signal, expectsLateOrders };
     const {
       lostOrderIds,
       acceptedAfterLeaving: inStores,

@@ -1,5 +1,7 @@
 /** Audits a sale in PostgreSQL, Redis and the log. */
 import { type AuditFacts, checkRedis, collectLocks, collectWhenIdle, type JournalEntry } from '@seatlog/audit';
+import { reservationEvents } from '@seatlog/booking';
+import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import { errorMessage, systemSleep } from '@seatlog/runtime';
 import type { Settings } from '../../../engine/plan/settings.ts';
@@ -9,6 +11,8 @@ import { type Checked, saleVerdict } from './sale-verdict.ts';
 const RECONCILIATION_TIMEOUT_MS = 60_000;
 const LOCK_POLL_INTERVAL_MS = 2000;
 const SHORT_WAIT_MS = 3000;
+/** The booking API searches for a payment for 90 s. */
+const LATE_ORDERS_MS = 120_000;
 
 /** The stores of a shop that the lab has not started. */
 export interface Stores {
@@ -33,13 +37,41 @@ export async function afterReconciliation(
 }
 
 /**
+ * The stores are read one after the other, so they disagree about an order that arrives in between. If the shop may still
+ * accept orders of buyers who have left, `collect` is therefore repeated until none has arrived while it ran.
+ */
+export async function withoutLateOrders<Facts>(
+  brokers: string,
+  collect: () => Promise<Facts>,
+  signal: AbortSignal,
+): Promise<Facts> {
+  await using client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
+  const [topic] = await client.admin().describeTopics([reservationEvents.name]);
+  const partitions = (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
+  const readEnds = async (): Promise<string> =>
+    (await client.admin().listOffsets(partitions, 'latest')).map(({ offset }) => offset).join();
+  const deadline = performance.now() + LATE_ORDERS_MS;
+  for (;;) {
+    const before = await readEnds();
+    const facts = await collect();
+    if (signal.aborted || performance.now() > deadline || (await readEnds()) === before) return facts;
+  }
+}
+
+/**
  * Adds the audit to the check from outside. The audit sees the log, so it says whether the orders that were not
  * confirmed are lost or waiting. Stores that cannot be read fail the check, but do not hide the result from outside.
  */
 export async function withFullAudit(
   outside: Checked,
   { endpoints, quietly = (audit) => audit() }: Stores,
-  sale: { journal: readonly JournalEntry[]; settings: Settings; settleMs: number; signal: AbortSignal },
+  sale: {
+    journal: readonly JournalEntry[];
+    settings: Settings;
+    settleMs: number;
+    signal: AbortSignal;
+    expectsLateOrders: boolean;
+  },
 ): Promise<Checked> {
   const { journal, settings, settleMs, signal } = sale;
   const notConfirmed = outside.unfinished?.notConfirmed ?? 0;
@@ -47,7 +79,10 @@ export async function withFullAudit(
     const facts = await quietly(async () => {
       // The check from outside has already waited for the orders that are not confirmed.
       const waitMs = notConfirmed > 0 ? Math.min(settleMs, SHORT_WAIT_MS) : settleMs;
-      const { facts: collected, isIdle } = await collectWhenIdle(endpoints, journal, waitMs);
+      const collect = () => collectWhenIdle(endpoints, journal, waitMs);
+      const { facts: collected, isIdle } = await (sale.expectsLateOrders
+        ? withoutLateOrders(endpoints.brokers, collect, signal)
+        : collect());
       return isIdle ? afterReconciliation(collected, endpoints.redisUrl, signal) : collected;
     });
     const audited = saleVerdict(facts, settings);
