@@ -50,5 +50,6 @@ export function readersOf(groups: readonly GroupView[], topic: string): readonly
   });
 }
 
-export const recordsIn = (partitions: readonly PartitionSummary[]): number =>
+/** Not every offset has a record, because compaction removes some, and the markers of transactions take others. */
+export const offsetsIn = (partitions: readonly PartitionSummary[]): number =>
   sumOf(partitions, ({ highWatermark, logStartOffset }) => highWatermark - logStartOffset);

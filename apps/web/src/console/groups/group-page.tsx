@@ -43,7 +43,7 @@ export default function GroupPage() {
         </>
       }
       actions={pauseButton}
-      heading={lag === 0 ? `${groupId} has read all its records` : `${groupId} is ${countOf(lag, 'record')} behind`}
+      heading={lag === 0 ? `${groupId} has read all its records` : `${groupId} is ${countOf(lag, 'offset')} behind`}
       lead="A committed offset is the next record that the group will read. The lag is its distance from the high watermark."
     >
       <Section title={`${countOf(members.length, 'member')}, ${countOf(partitions.length, 'partition')}`}>

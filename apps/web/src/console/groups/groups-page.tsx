@@ -55,5 +55,5 @@ function findingOf(groups: readonly GroupView[]): string {
   if (slowest === undefined) return 'There are no consumer groups';
   return slowest.lag === 0
     ? 'Every group has read all its records'
-    : `${slowest.groupId} is furthest behind, by ${countOf(slowest.lag, 'record')}`;
+    : `${slowest.groupId} is furthest behind, by ${countOf(slowest.lag, 'offset')}`;
 }

@@ -139,7 +139,7 @@ function Log({ view, scale: { x, cell, from }, replica }: Drawing & { readonly r
       ))}
       {logEndOffset < end && (
         <p class={styles['missing']} style={span(logEndOffset, end)}>
-          {x(end) - x(logEndOffset) > LABEL && `${countOf(end - logEndOffset, 'record')} missing`}
+          {x(end) - x(logEndOffset) > LABEL && `${countOf(end - logEndOffset, 'offset')} behind`}
         </p>
       )}
       {view.isr.includes(brokerId) && <i class={styles['line']} style={{ left: px(x(view.highWatermark)) }} />}

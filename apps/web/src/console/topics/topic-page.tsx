@@ -6,7 +6,7 @@ import { Figure, StaleNotice, usePause, Waiting } from '../cluster/live.tsx';
 import { bytesPath, groupPath, partitionPath } from '../cluster/paths.ts';
 import { Section, Table } from '../cluster/table.tsx';
 import styles from '../cluster/tables.module.css';
-import { readersOf, recordsIn, useCluster } from '../cluster/use-cluster.ts';
+import { offsetsIn, readersOf, useCluster } from '../cluster/use-cluster.ts';
 import { FailureMessage, Page } from '../page.tsx';
 import { usePolled } from '../../page/use-polled.ts';
 import { countOf } from '../../page/formats.ts';
@@ -37,7 +37,7 @@ export default function TopicPage() {
         </>
       }
       actions={pauseButton}
-      heading={`${topic} has ${countOf(recordsIn(partitions), 'record')} in ${countOf(partitions.length, 'partition')}`}
+      heading={`${topic} spans ${countOf(offsetsIn(partitions), 'offset')} in ${countOf(partitions.length, 'partition')}`}
       lead="Records with the same key go to the same partition, and stay in order there. Open a partition to watch its replicas."
     >
       <div class={styles['columns']}>
@@ -159,7 +159,7 @@ function Tail({ topic, rows }: { readonly topic: string; readonly rows: readonly
             </td>
             {row.type === 'skipped' ? (
               <td colSpan={2}>
-                <b>{countOf(row.count, 'record')} skipped</b>, starting at this offset
+                <b>{countOf(row.count, 'offset')} skipped</b>, starting at this one
               </td>
             ) : (
               <>

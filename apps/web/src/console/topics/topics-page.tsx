@@ -2,7 +2,7 @@ import { sizeText } from '../cluster/cluster-texts.ts';
 import { Figure, StaleNotice, usePause, Waiting } from '../cluster/live.tsx';
 import { groupPath, isInternal, topicPath } from '../cluster/paths.ts';
 import { Table } from '../cluster/table.tsx';
-import { readersOf, recordsIn, sumOf, useCluster } from '../cluster/use-cluster.ts';
+import { offsetsIn, readersOf, sumOf, useCluster } from '../cluster/use-cluster.ts';
 import { Page } from '../page.tsx';
 import { countOf } from '../../page/formats.ts';
 
@@ -16,12 +16,12 @@ export default function TopicsPage() {
     <Page
       title="Topics"
       actions={pauseButton}
-      heading={`${countOf(topics.length, 'topic has', 'topics have')} ${countOf(recordsIn(cluster.partitions), 'record')}`}
-      lead="A topic is a set of logs, its partitions. Records are counted by their offsets, so a compacted topic has fewer."
+      heading={`${countOf(topics.length, 'topic spans', 'topics span')} ${countOf(offsetsIn(cluster.partitions), 'offset')}`}
+      lead="A topic is a set of logs, its partitions. Each record gets the next offset. A topic with compaction or transactions has fewer records than offsets."
     >
       <Table
         label="Topics"
-        columns={['topic', '#partitions', '#replicas in sync', '#records', '#per second', '#size', 'read by']}
+        columns={['topic', '#partitions', '#replicas in sync', '#offsets', '#per second', '#size', 'read by']}
       >
         {topics.map(([topic, partitions]) => {
           const inSync = sumOf(partitions, ({ isr }) => isr.length);
@@ -39,7 +39,7 @@ export default function TopicsPage() {
                 {inSync} of {replicas}
               </td>
               <td class="num">
-                <Figure value={recordsIn(partitions)} />
+                <Figure value={offsetsIn(partitions)} />
               </td>
               <td class="num">
                 <Figure value={rateOf(partitions)} />
