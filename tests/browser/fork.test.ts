@@ -89,6 +89,7 @@ describe('a fork with fields of its own', { tags: ['chromium', 'long'] }, () => 
     await pay(page, 'tok_3ds');
     await page.getByRole('button', { name: 'Confirm payment' }).click();
     await page.getByText('Test colour: Blue').waitFor();
+    await page.getByText('card ending in 3184').waitFor();
     for (const seat of ['C-5-1', 'C-4-1'] as const) {
       await page.goto(hall);
       await chooseSeats(page, seat);

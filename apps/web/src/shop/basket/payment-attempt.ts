@@ -8,7 +8,7 @@ import { pause, sendRequest, type Failure } from '../../page/http.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
-import { storeTicket } from '../tickets/ticket-store.ts';
+import { storeCard, storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { setDoubt } from './doubt.tsx';
 import { classifyFailure, hasEndedAttempt, isTrueEitherWay, provesUnpaid } from './payment-outcome.ts';
@@ -90,6 +90,7 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
     if (orderId !== undefined && challengeUrl !== undefined) {
       forget(payment);
       keepDetailsFor(attempt.request.seats);
+      storeCard(orderId, lastDigitsOf(attempt.request.payment?.cardToken));
       return onChallenge(orderId, challengeUrl);
     }
     // Any further request may have paid. Its response was lost in a reload, or went to another tab.

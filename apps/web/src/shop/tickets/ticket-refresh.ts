@@ -1,7 +1,7 @@
 /** Brings the browser's copy of the visitor's tickets up to date. */
 import type { ListedOrder, ReservationStatus } from '@seatlog/contracts';
 import { sendRequest } from '../../page/http.ts';
-import { saveTickets, type StoredTicket, tickets, updateTicket } from './ticket-store.ts';
+import { saveTickets, storedCardOf, type StoredTicket, tickets, updateTicket } from './ticket-store.ts';
 
 const MAX_STATUS_READS = 20;
 
@@ -30,7 +30,7 @@ async function refreshUnlisted(listed: readonly string[]): Promise<void> {
 
 function toTicket(order: ListedOrder, stored: StoredTicket | undefined): StoredTicket {
   const { token, eventId, eventName, startsAt, timeZone, status } = order;
-  const details = stored ?? { buyer: '', card: '', timing: '', refundTiming: '' };
+  const details = stored ?? { buyer: '', card: storedCardOf(order.orderId), timing: '', refundTiming: '' };
   return { ...details, token, eventId, eventName, startsAt, timeZone, seats: placesOf(order), ...flagsOf(status) };
 }
 

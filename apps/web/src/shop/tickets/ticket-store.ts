@@ -6,6 +6,8 @@ import { signal } from '@preact/signals';
 import { browserStorage } from '../../page/storage.ts';
 
 const KEY = 'seatlog.tickets';
+const CARDS_KEY = 'seatlog.cards';
+const MAX_CARDS = 10;
 
 export interface StoredTicket {
   /** Grants access to the order. */
@@ -39,6 +41,19 @@ export function storeTicket(ticket: StoredTicket): void {
 
 export function updateTicket(token: string, changes: Partial<StoredTicket>): void {
   saveTickets(tickets.peek().map((ticket) => (ticket.token === token ? { ...ticket, ...changes } : ticket)));
+}
+
+/** Keeps the last digits of the card for an order that waits for the bank, because it has no ticket yet. */
+export function storeCard(orderId: string, card: string): void {
+  browserStorage.setItem(CARDS_KEY, JSON.stringify([[orderId, card], ...loadCards()].slice(0, MAX_CARDS)));
+}
+
+export function storedCardOf(orderId: string): string {
+  return loadCards().find(([id]) => id === orderId)?.[1] ?? '';
+}
+
+function loadCards(): readonly (readonly [orderId: string, card: string])[] {
+  return JSON.parse(browserStorage.getItem(CARDS_KEY) ?? '[]') as [string, string][];
 }
 
 function load(): readonly StoredTicket[] {
