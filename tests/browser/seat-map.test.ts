@@ -135,6 +135,38 @@ describe('the seat map', { tags: 'chromium' }, () => {
     await expectAccessible(page);
   });
 
+  it('says that seats are sold out only when none is in a basket, and names the accessible ones', async () => {
+    const { details, hall } = readEventFile(`${DEMO_EVENTS_FOLDER}/the-magic-flute.yaml`);
+    const plan = createSeatingPlan({ ...details, sections: hall.sections, revision: 1 }, hall);
+    const shop = await startShop({ plans: [plan, createPlan('other', 1, 1, 2)] });
+    const seats = shop.hall.freeSeats;
+    const wheelchair = seats.filter((seat) => shop.hall.layout.flagsOf(seat).includes('wheelchair'));
+    shop.hall.set('h', ...seats);
+    const front = await openPage(shop.url);
+    await front.getByText('The last seats are in baskets').waitFor();
+    const page = await openPage(`${shop.url}/hall/${plan.eventId}`);
+    await page.getByText('last places in baskets').waitFor();
+    await page.getByRole('button', { name: 'List' }).click();
+    await page
+      .getByRole('heading')
+      .getByRole('button', { name: /Stalls/, expanded: false })
+      .first()
+      .click();
+    await page.getByText('Last seats in baskets').first().waitFor();
+    expect(await page.getByText(/sold out/i).count()).toBe(0);
+
+    shop.hall.set('.', ...wheelchair);
+    await page.getByText('4 available').first().waitFor();
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    const basket = page.getByRole('region', { name: 'Your basket' });
+    await basket.getByText(/apart from wheelchair places.*other baskets may come back/).waitFor();
+
+    shop.hall.set('s', ...seats);
+    await front.getByText('Sold out').waitFor();
+    await page.getByText('standing, sold out').waitFor();
+    expect(await page.getByText('Last seats in baskets').count()).toBe(0);
+  });
+
   it('keeps the open section when the window becomes narrow', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage(shop.url);

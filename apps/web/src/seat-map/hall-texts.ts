@@ -4,6 +4,7 @@ import type { SaleState } from '../shop/sale-window.ts';
 import type { Problem, SeatCounts } from '@seatlog/contracts';
 import type { HallLayout, LayoutRow, LayoutSection, PriceClass, SeatFlag, SeatWish } from '@seatlog/seating-plans';
 import type { SeatLook } from './seat-shapes.ts';
+import type { SeatsLeft } from './seats-left.ts';
 import { formatMinute, formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
 
 const looks: Readonly<Record<SeatLook, string>> = {
@@ -125,8 +126,9 @@ export const hallTexts = {
     return readable.length === 0 || readable.length > 3 ? `Category ${rank}` : readable.join(', ');
   },
   standingRoom: 'Standing room',
-  standingLeft: ({ label }: LayoutSection, free: number | null) => {
-    const left = free === null ? [] : [free === 0 ? 'sold out' : `${formatNumber(free)} left`];
+  standingLeft: ({ label }: LayoutSection, free: number | null, hasHeld: boolean) => {
+    const none = hasHeld ? 'last places in baskets' : 'sold out';
+    const left = free === null ? [] : [free === 0 ? none : `${formatNumber(free)} left`];
     return [...(/standing/i.test(label) ? [] : ['standing']), ...left].join(', ');
   },
   standingStepper: ({ label }: LayoutSection) => ({
@@ -138,8 +140,10 @@ export const hallTexts = {
   left: (count: number) => `${formatNumber(count)} left`,
   prices: 'Prices',
   row: (label: string) => (label === '' ? 'Seats' : `Row ${label}`),
-  rowSummary: (free: number, together: number) =>
-    free === 0 ? 'Sold out' : `${free} available${together > 1 ? `, ${together} together` : ''}`,
+  rowSummary: (free: number, together: number, hasHeld: boolean) => {
+    if (free === 0) return hasHeld ? 'Last seats in baskets' : 'Sold out';
+    return `${free} available${together > 1 ? `, ${together} together` : ''}`;
+  },
   /** Accessible name of a seat. */
   seat: (layout: HallLayout, seat: number, look: SeatLook) => {
     const amount = layout.priceOf(seat);
@@ -188,10 +192,14 @@ export const hallTexts = {
   unheld: (layout: HallLayout, seats: readonly number[]) =>
     `We can't hold ${lower(seatNumbers(layout, seats))} for you, because many seats are already held from your network. ` +
     `You can still buy ${seats.length === 1 ? 'it' : 'them'}, unless someone else is faster.`,
-  noneFound: ({ count, price, section }: SeatWish) => {
-    if (section !== undefined) return 'No more standing places are available.';
+  noneFound: ({ count, price, section }: SeatWish, { hasHeld, hasAccessible }: SeatsLeft) => {
+    const mayReturn = hasHeld ? ` ${section === undefined ? 'Seats' : 'Places'} in other baskets may come back.` : '';
+    if (section !== undefined) return `No more standing places are available.${mayReturn}`;
     const seats = count === 1 ? 'No seat is' : `Fewer than ${count} seats are`;
-    return `${seats} available${price === undefined ? '' : ' at this price'}.`;
+    const except = hasAccessible
+      ? ', apart from wheelchair places and companion seats. If you need those, choose them on the map or in the list'
+      : '';
+    return `${seats} available${price === undefined ? '' : ' at this price'}${except}.${mayReturn}`;
   },
   apart: 'These seats are not all next to each other. They are the closest that are available.',
   expired: 'Your seats are no longer held.',

@@ -34,6 +34,8 @@ export class Hall {
   readonly yours: Signal<ReadonlySet<number>> = signal(new Set());
   /** Free seats by section. */
   readonly freeSeats: Signal<readonly number[]>;
+  /** By section: whether it has seats in a basket, which includes the visitor's own. */
+  readonly hasHeldSeats: Signal<readonly boolean[]> = signal([]);
   /** Free seats by price, from the highest. */
   readonly freeByPrice: Signal<readonly number[]> = signal([]);
   /** Free seats by section, and then by price. */
@@ -108,6 +110,12 @@ export class Hall {
 
   lookOf(seat: number): SeatLook {
     return this.yours.peek().has(seat) ? 'yours' : looks[this.stateOf(seat)];
+  }
+
+  /** Such a seat is not sold, and may come back. */
+  isInBasket(seat: number): boolean {
+    const look = this.lookOf(seat);
+    return look === 'held' || look === 'yours';
   }
 
   /** Subscribes the current component to a row. */
@@ -204,10 +212,13 @@ export class Hall {
 
   #countFreeSeats(changed: ReadonlySet<number>): void {
     const { layout } = this;
+    const hasHeld = [...this.hasHeldSeats.peek()];
     for (const { index, firstSeat, seatCount, prices } of layout.sections.filter((each) => changed.has(each.index))) {
       const counts = layout.prices.map(() => 0);
       const only = prices.length === 1 ? prices[0] : undefined;
+      hasHeld[index] = false;
       for (let seat = firstSeat; seat < firstSeat + seatCount; seat += 1) {
+        hasHeld[index] ||= this.isInBasket(seat);
         if (this.lookOf(seat) !== 'free') continue;
         const at = ((only ?? layout.priceClassOf(seat))?.rank ?? 1) - 1;
         counts[at] = (counts[at] ?? 0) + 1;
@@ -216,6 +227,7 @@ export class Hall {
     }
     const sum = (counts: readonly number[] = []) => counts.reduce((total, count) => total + count, 0);
     const seated = this.#freeOfSections.filter((_, index) => layout.sections[index]?.isStanding === false);
+    this.hasHeldSeats.value = hasHeld;
     this.freeSeats.value = layout.sections.map(({ index }) => sum(this.#freeOfSections[index]));
     this.freeByPrice.value = layout.prices.map((_, at) => sum(seated.map((counts) => counts[at] ?? 0)));
   }

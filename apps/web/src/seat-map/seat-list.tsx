@@ -76,6 +76,7 @@ function Row({ hall, row, onToggle }: RowProps) {
     return shown.current.has(seatId);
   });
   const count = free.reduce((sum, group) => sum + group.length, 0);
+  const hasHeld = groupSeats(row.blocks, (seat) => hall.isInBasket(seat)).length > 0;
   const prices = row.section.prices.filter((each) =>
     groups.flat().some((seat) => hall.layout.priceClassOf(seat) === each),
   );
@@ -83,7 +84,7 @@ function Row({ hall, row, onToggle }: RowProps) {
     <li>
       <b>{texts.row(row.label)}</b>
       <small>
-        {texts.rowSummary(count, Math.max(0, ...free.map((group) => group.length)))}
+        {texts.rowSummary(count, Math.max(0, ...free.map((group) => group.length)), hasHeld)}
         {row.section.prices.length > 1 &&
           prices.map((each) => (
             <b key={each.rank} data-price={priceColourNumber(each.rank)}>

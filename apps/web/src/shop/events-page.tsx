@@ -48,7 +48,7 @@ export function EventsPage() {
 }
 
 function EventList({ events }: { readonly events: readonly EventSummary[] }) {
-  const free = useFreeSeats();
+  const availability = useAvailability();
   if (events.length === 0) return null;
   return (
     <ul>
@@ -57,7 +57,7 @@ function EventList({ events }: { readonly events: readonly EventSummary[] }) {
           <a href={`/hall/${eventId}`} data-event>
             <h2 data-length={lengthOf(name)}>{name}</h2>
             <p>{detailsOf(event)}</p>
-            <small>{free.has(eventId) && texts.available(free.get(eventId) ?? 0)}</small>
+            <small>{availability.get(eventId)}</small>
             {priceFrom !== null && (
               <p class={styles['price']}>
                 {texts.from} <b>{formatMoney({ amount: priceFrom, currency })}</b>
@@ -80,9 +80,9 @@ function detailsOf({
   return [formatStart(startsAt, timeZone), venue?.name, organiser?.name].filter(Boolean).join(' · ');
 }
 
-/** Returns the number of free seats by event, or nothing while the numbers cannot be kept up to date. */
-function useFreeSeats(): ReadonlyMap<string, number> {
+/** Returns a text about the free seats of each event, or nothing while the numbers cannot be kept up to date. */
+function useAvailability(): ReadonlyMap<string, string> {
   const shop = settings.value;
   const { value, failure } = usePolled<readonly HallSummary[]>(shop && `${shop.mapUrl}/halls`, REFRESH_MS);
-  return new Map(failure === null ? value?.map(({ eventId, counts }) => [eventId, counts.free]) : []);
+  return new Map(failure === null ? value?.map(({ eventId, counts }) => [eventId, texts.available(counts)]) : []);
 }

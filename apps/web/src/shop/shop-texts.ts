@@ -1,4 +1,5 @@
 /** Texts of the header, the events, and the strip with ghost buyers and the audit. */
+import type { SeatCounts } from '@seatlog/contracts';
 import { countOf, formatNumber } from '../page/formats.ts';
 
 export const shopTexts = {
@@ -35,7 +36,10 @@ export const shopTexts = {
   events: 'Events',
   chooseSeats: 'Choose seats',
   from: 'from',
-  available: (free: number) => (free === 0 ? 'Sold out' : `${formatNumber(free)} available`),
+  available: ({ free, held }: SeatCounts) => {
+    if (free > 0) return `${formatNumber(free)} available`;
+    return held > 0 ? 'The last seats are in baskets' : 'Sold out';
+  },
   noEvents: 'No event is on sale at the moment.',
   eventsUnavailable: "The events can't be loaded at the moment. We keep trying.",
   turnUnavailable: "The shop is very busy, or it can't be reached. We keep trying.",

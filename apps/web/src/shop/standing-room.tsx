@@ -30,7 +30,11 @@ export function StandingRoom({ hall, basket, onStep }: StandingRoomProps) {
           <p>
             <b>{section.label}</b>
             <small>
-              {texts.standingLeft(section, hall.isReady ? (hall.freeSeats.value[section.index] ?? 0) : null)}
+              {texts.standingLeft(
+                section,
+                hall.isReady ? (hall.freeSeats.value[section.index] ?? 0) : null,
+                hall.hasHeldSeats.value[section.index] === true,
+              )}
             </small>
           </p>
           <b>{texts.sectionPrice(layout, section)}</b>

@@ -7,6 +7,7 @@ import { batch, computed, effect, signal, type ReadonlySignal, type Signal } fro
 import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-plans';
 import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/contracts';
 import type { Hall } from '../../seat-map/hall.ts';
+import { seatsLeft } from '../../seat-map/seats-left.ts';
 import { findNearestSeat } from '../../seat-map/nearest-seat.ts';
 import { announce } from '../../page/announcer.tsx';
 import { noticeTexts as texts } from './notice-texts.ts';
@@ -24,7 +25,7 @@ export type BasketNotice =
   | { readonly type: 'taken'; readonly seats: readonly number[]; readonly alternative: number | null }
   /** `removed`: before the end of the hold, and not by this tab. */
   | { readonly type: 'expired' | 'removed'; readonly seats: readonly number[] }
-  | { readonly type: 'none-found'; readonly wish: SeatWish }
+  | { readonly type: 'none-found'; readonly text: string }
   /** No neighbours were free. */
   | { readonly type: 'apart' }
   | { readonly type: 'full' }
@@ -348,8 +349,10 @@ export class Basket {
     const seats = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
     batch(() => {
       this.#wishes.value = this.#wishes.peek().slice(1);
-      if (isSoldOut || (reply === null && picked === null))
-        this.#notify({ type: 'none-found', wish }, texts.noneFound(wish));
+      if (isSoldOut || (reply === null && picked === null)) {
+        const text = texts.noneFound(wish, seatsLeft(hall, wish));
+        this.#notify({ type: 'none-found', text }, text);
+      }
       if (seats.length === 0) return;
       // The visitor may have changed the basket in the meantime.
       this.#choose([...new Set([...this.seats.peek().filter((seat) => !replaced.includes(seat)), ...seats])]);

@@ -40,7 +40,7 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
     case 'full':
       return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
     case 'none-found':
-      return <p class={styles['notice']}>{texts.noneFound(notice.wish)}</p>;
+      return <p class={styles['notice']}>{notice.text}</p>;
     case 'apart':
       return <p class={styles['notice']}>{texts.apart}</p>;
     case 'limit':
