@@ -34,8 +34,7 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
     const specOf = (name: string) => overlay.all('Deployment').find(({ metadata }) => metadata.name === name)?.spec;
     expect(overlay.all('Role')[0]).toHaveProperty('rules.1.resourceNames', WITH_TWO_PODS);
     expect(specOf('provision')).toMatchObject({ strategy: { type: 'RollingUpdate' } });
-    for (const name of [...WITH_TWO_PODS, 'provision'])
-      expect(specOf(name)).toHaveProperty('template.spec.tolerations.0.tolerationSeconds', 10);
+    expect(specOf('provision')).toHaveProperty('template.spec.tolerations.0.tolerationSeconds', 10);
     const matchLabelKeys = ['app.kubernetes.io/name', 'pod-template-hash'];
     const inZones = [{ podAffinityTerm: { topologyKey: 'topology.kubernetes.io/zone', matchLabelKeys } }];
     for (const name of WITH_TWO_PODS) {

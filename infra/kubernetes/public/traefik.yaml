@@ -5,12 +5,13 @@ kind: ServersTransport
 metadata:
   name: short-connect
 spec:
-  forwardingTimeouts: { dialTimeout: 1s }
+  forwardingTimeouts: { dialTimeout: 500ms }
 ---
-# Traefik repeats only a request that it has not sent, so no order is placed twice.
+# Traefik repeats only a request that it has not sent, so no order is placed twice. Each attempt may pick the lost
+# pod again, so with two pods and four attempts, one request in sixteen would still fail.
 apiVersion: traefik.io/v1alpha1
 kind: Middleware
 metadata:
   name: retry
 spec:
-  retry: { attempts: 4 }
+  retry: { attempts: 20 }

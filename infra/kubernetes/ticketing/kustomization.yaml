@@ -33,7 +33,7 @@ patches:
   - path: server.patch.yaml
     target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (provision,seatlog)' }
   - path: lost-node.patch.yaml
-    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (payment-simulator,seatlog)' }
-  - path: spread.patch.yaml
+    target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name in (console,event-statistics,provision)' }
+  - path: redundancy.patch.yaml
     target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (payment-simulator,provision,seatlog)' }
   - path: exceptions.patch.yaml

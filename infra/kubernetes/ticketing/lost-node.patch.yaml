@@ -1,4 +1,5 @@
-# Pods without a volume start on another node 10 s after Kubernetes has noticed the loss of theirs. The default is 300 s.
+# A service with one pod starts on another node 10 s after Kubernetes has noticed the loss of its own. Those with two keep
+# the default of 300 s, because their other pod does the work, and so many starts would take CPU time from it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

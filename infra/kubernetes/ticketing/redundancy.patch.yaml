@@ -1,5 +1,4 @@
-# The pods of a service prefer different nodes and zones. Only those of the same template count, because otherwise the
-# old pods of an upgrade could push both new ones onto one node.
+# Settings of the services that can have several pods.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -7,7 +6,12 @@ metadata:
 spec:
   template:
     spec:
-      # server.patch.yaml has the other fields of this constraint.
+      containers:
+        - name: app
+          # After the loss of a node, the remaining pod may be slow for a while, and a restart would leave none.
+          livenessProbe: { failureThreshold: 12 }
+      # The pods prefer different nodes and zones. Only those of the same template count, because the old pods of an upgrade
+      # could otherwise push both new ones onto one node. server.patch.yaml has the other fields of this constraint.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
