@@ -31,6 +31,8 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
     'Parent of the folder `seatlog`, in which an installed package keeps downloads and templates (default `~/.cache`).',
   SEATLOG_CLUSTER_ONLY:
     '`true` starts the console without a sale, so without `DATABASE_URL`, `REDIS_URL` and `SHOP_URL`.',
+  SEATLOG_MIGRATED:
+    'The demo sets it for its services, so that they do not wait for a migration saved since its start.',
   SEATLOG_PARENT_PID: 'Id of a process whose exit shuts a broker down.',
   CLUSTER_ID: "Id of a broker's cluster.",
   KAFKA_CLUSTER_ID: 'Another name of `CLUSTER_ID`.',
