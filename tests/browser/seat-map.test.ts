@@ -147,11 +147,6 @@ describe('the seat map', { tags: 'chromium' }, () => {
     const page = await openPage(`${shop.url}/hall/${plan.eventId}`);
     await page.getByText('last places in baskets').waitFor();
     await page.getByRole('button', { name: 'List' }).click();
-    await page
-      .getByRole('heading')
-      .getByRole('button', { name: /Stalls/, expanded: false })
-      .first()
-      .click();
     await page.getByText('Last seats in baskets').first().waitFor();
     expect(await page.getByText(/sold out/i).count()).toBe(0);
 
