@@ -188,7 +188,7 @@ const faultLabels: Readonly<Record<string, string>> = {
   'stall-postgres': 'PostgreSQL stalled',
   'stop-postgres': 'PostgreSQL shut down',
   kill: 'process killed',
-  random: 'random faults',
+  random: 'one chosen at random',
 };
 
 export function faultLabel(fault: string): string {

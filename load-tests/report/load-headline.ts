@@ -62,7 +62,7 @@ export function failedChecks(attempt: Attempt): string[] {
   return [...damages, ...attempt.violations];
 }
 
-/** Follows the word "failed". Without a known reason it gives none. */
+/** Continues a sentence about buyers. Without a known reason it gives none. */
 function reasonsText([first, second]: readonly Failure[]): string {
   if (first === undefined) return '';
   if (second === undefined) return `: ${first.explanation}`;
@@ -87,8 +87,8 @@ function refusalSentence(attempt: Attempt): string {
   if (unanswered > 0) {
     const isSilence = ({ reason }: Failure) => SILENT_REASONS.includes(reason);
     const others = buyers - unanswered;
-    const silence = reasons.find(isSilence);
-    const why = silence === undefined || silence.reason === 'TIMEOUT' ? ' in time' : `: ${silence.explanation}`;
+    const silences = reasons.filter(isSilence);
+    const why = (silences[0]?.reason ?? 'TIMEOUT') === 'TIMEOUT' ? ' in time' : because(silences);
     return join(
       `${some(unanswered)} got no response${why}.`,
       others > 0 ? `Another ${formatNumber(others)} failed${because(reasons.filter((one) => !isSilence(one)))}.` : '',
@@ -118,7 +118,7 @@ function declinedSentence({ counts, failures = [] }: Attempt): string {
 }
 
 function causesOf({ bottleneck, fault }: Pick<Attempt, 'bottleneck' | 'fault'>, hasTrouble = true): string {
-  const label = fault && faultLabel(fault.name).replace(/^[A-Z](?=[a-z ]+\b)/, (first) => first.toLowerCase());
+  const label = fault && faultLabel(fault.name).replace(/^(?!Redis)[A-Z](?=[a-z ]+\b)/, (first) => first.toLowerCase());
   return join(label ? `Fault: ${label}.` : '', causeSentences(bottleneck, hasTrouble));
 }
 
@@ -302,7 +302,7 @@ function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
   }
   const checked = 'No order was lost, and no seat was sold twice.';
   if (attempt.fault?.noEffect !== undefined) {
-    const text = `The test is inconclusive, because the fault had no effect: ${attempt.fault.noEffect}.`;
+    const text = `The test is inconclusive, because the fault had no measurable effect: ${attempt.fault.noEffect}.`;
     return { type: 'unknown', text, detail: join(trouble ?? '', cause, rates, checked) };
   }
   if (trouble !== null) return { type: 'unknown', text: trouble, detail: join(cause, rates, requests, checked) };

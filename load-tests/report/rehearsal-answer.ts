@@ -43,7 +43,8 @@ function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, 
   const halls = dates === undefined ? 'The hall was' : `All ${dates.length} dates were`;
   if (soldOutMs !== undefined) return `${halls} sold out after ${duration(soldOutMs)}: ${fans} came for ${seats}.`;
   if (lastTicketMs === undefined) return 'No fan got a ticket.';
-  return `${fans} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.${soldOutDatesText(rehearsal)}`;
+  const buyers = counts.acked < counts.offered ? `${formatNumber(counts.acked)} of ${fans}` : fans;
+  return `${buyers} bought ${seats} in ${duration(lastTicketMs)}. ${capitalize(unsoldText(rehearsal))}.${soldOutDatesText(rehearsal)}`;
 }
 
 function soldOutDatesText({ dates, seats }: Rehearsal): string {

@@ -72,7 +72,7 @@ export type VisitEnd =
 export const GAVE_UP = {
   seats: 'other buyers kept taking the seats that they chose',
   queue: 'the waiting room did not admit them in time',
-  payment: 'the payment provider had not decided their payment when they gave up',
+  payment: 'the payment provider did not decide their payment in time',
   cards: 'every card that they tried was declined',
   again: 'the shop kept sending them back to the queue or to their basket',
 } as const;

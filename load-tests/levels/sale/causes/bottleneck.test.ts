@@ -10,7 +10,7 @@ import { parseSteps } from './order-stages.ts';
 const usual = { rate: 30, workers: 4, partitions: 4, seats: 1, key: 'seat', seatMs: 0.2, batchMs: 5, maxBatch: 3 };
 const delays = { lock: 0, payment: 0, publish: 0, noiseMs: 4, stallMs: 0, stallAt: 2000 };
 /** What only worker 3, partition 3 or the API `b` adds. */
-const sick = { workerMs: 0, partitionMs: 0, apiMs: 0, stutterMs: 0, pauseMs: 0 };
+const sick = { workerMs: 0, partitionMs: 0, apiMs: 0, stutterMs: 0, pauseMs: 0, retryMs: 0 };
 type Model = Partial<typeof usual & typeof delays & typeof sick>;
 
 /** Sells for 6 s. The machine is always busy, and adds a random time to each step. */
@@ -22,7 +22,7 @@ function judge(model: Model, signs: Partial<MeasuredSale> = {}) {
     const stepsMs = {
       arrival: (n % 3 === 0 ? shop.apiMs : 0) + (n % 20 < 8 ? shop.pauseMs : 0),
       lock: shop.lock + noise(),
-      payment: shop.payment,
+      payment: shop.payment + (n % 60 === 0 ? shop.retryMs : 0),
       publish: shop.publish + noise() + (n % 4 === 3 ? shop.partitionMs : 0) + (n % 7 < 5 ? shop.stutterMs : 0),
     };
     const numbers = Array.from({ length: shop.seats }, (_, seat) => n * shop.seats + seat);
@@ -248,6 +248,8 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     'late-acks',
     /^(?!.*workers).*Set BROKERS/,
   ],
+  [{}, { absentBrokers: [1] }, 'none', /^The other brokers took over the work of broker 1/],
+  [{ retryMs: 700 }, {}, 'none', /few orders were slow, because the payment provider took 700 ms/],
   [{}, failing('PAYMENT_UNDECIDED'), 'failure', /payment provider, which left payments undecided/],
   [{ workerMs: 900, partitions: 8 }, { owners: undefined }, 'slow-worker', /reads partitions 3 and 7/],
 ])('L8 L19 L24 a sale with %j and %j has the causes: %s', (model, signs, causes, text) => {

@@ -141,7 +141,7 @@ function stageTime(stage: StageId, times: Times, band: Band): StageTime {
   return { stage, band, ms: times.mean(stage, band, 'response'), responseMs: times.mean('response', band) };
 }
 
-const isDominant = ({ ms, responseMs }: StageTime): boolean => ms >= SERVICE.dominantShare * responseMs;
+export const isDominant = ({ ms, responseMs }: StageTime): boolean => ms >= SERVICE.dominantShare * responseMs;
 
 /** A lack of CPU time slows all services alike. A slow service stands out: always, in many orders, or in a few. */
 function serviceFacts(stage: Service, times: Times, { isOverloaded, areRefused }: ReturnType<typeof buyerFacts>) {

@@ -30,6 +30,8 @@ export interface ShopSigns {
   readonly brokers?: readonly BrokerSigns[] | undefined;
   /** Only if the test can reach the brokers, like their two configs. */
   readonly outages?: readonly BrokerOutage[] | undefined;
+  /** They were silent outside every ISR, and `brokers` leaves them out. */
+  readonly absentBrokers?: readonly number[] | undefined;
   readonly minInsyncReplicas?: number | undefined;
   readonly sessionTimeoutMs?: number | undefined;
   /** How often any replica of a partition lacked records. */

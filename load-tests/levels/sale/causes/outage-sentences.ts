@@ -80,7 +80,7 @@ function stuckFollowers(outage: BrokerOutage, { acks }: MeasuredSale): [string, 
   const effect = acks === 'all' ? 'With acks=all, an order is accepted' : 'The workers can read an order';
   return [
     `a pause in the replication: ${numbered('broker', outage.brokers)} got no new records from a leader for at least ${rounded(outage)}`,
-    `${effect} only when every in-sync replica has it. Check the network between the brokers, and the followers' disks.`,
+    `${effect} only when every in-sync replica has it. Look at the logs of the brokers, and at the network between them.`,
   ];
 }
 

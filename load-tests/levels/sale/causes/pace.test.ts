@@ -98,3 +98,14 @@ it('names the provider if a busy API still sells nearly all that the provider al
   const busy: Phase[] = [heldBy('api'), [30, 'provider', 400, 100]];
   expect([setBy(48, busy), setBy(30, busy), setBy(48, shortQueue)]).toEqual(['provider', 'api', 'fans']);
 });
+
+it('does not let a few undecided payments set the pace', () => {
+  const failed: Bottleneck = { type: 'provider', cause: 'failure', text: '' };
+  const setBy = (orderP50Ms: number) =>
+    paceOf(failed, {}, sale([[10, null, 0, 600]], { stepsMs: { order: 8000 * FANS }, figures: { orderP50Ms } })).setBy;
+  expect([setBy(20), setBy(8000)]).toEqual(['fans', 'provider']);
+});
+
+it('names the brokers if fans seem to wait for the workers during their outage', () => {
+  expect(answer({ type: 'failure', cause: 'failover', text: '' }, {}, sale([heldBy('workers')]))).toMatch(/^brokers: /);
+});

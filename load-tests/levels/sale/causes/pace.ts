@@ -4,7 +4,7 @@
  * Behind a queue, orders are fast whatever limits the sale, so their times do not show it. A fan in the queue therefore
  * counts as waiting for whatever limited the queue in that second.
  */
-import { type Bottleneck, isBrokerOutage } from '../../../engine/run-folder/attempt.ts';
+import { type Bottleneck, type Cause, isBrokerOutage } from '../../../engine/run-folder/attempt.ts';
 import type { Pace } from '../../../engine/run-folder/rehearsal.ts';
 import { duration, formatNumber } from '../../../engine/statistics/numbers.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
@@ -49,7 +49,7 @@ export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans)
       setBy: 'generator',
       text: 'The load generator could not keep up, so this sale does not show what the shop can do.',
     };
-  const time = fanTimeOf(fans, causes.some(({ type }) => type === 'provider') ? 'provider' : 'api');
+  const time = timeOf(fans, causes);
   const { maxPaymentRate = 0 } = signs;
   const isAtRateLimit = maxPaymentRate > 0 && (fans.figures['pacePerSecond'] ?? 0) >= NEAR_LIMIT_SHARE * maxPaymentRate;
   const longest = longestPart(time);
@@ -71,6 +71,15 @@ export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans)
       ? saleSentences(setBy, time)
       : [...partSentences(setBy, time, signs, isRateLimited), ...basketSentences(time)];
   return { setBy, text: sentences.join(' ') };
+}
+
+/** The few fans whose payments failed can wait longer than all others together, but they do not hold the sale up. */
+function timeOf(fans: MeasuredFans, causes: readonly Cause[]): FanTime {
+  const provider = causes.find(({ type }) => type === 'provider');
+  const time = fanTimeOf(fans, provider ? 'provider' : 'api');
+  const typicalMs = fans.figures['orderP50Ms'];
+  if (provider?.cause !== 'failure' || typicalMs === undefined) return time;
+  return { ...time, meanMs: { ...time.meanMs, provider: Math.min(time.meanMs.provider, typicalMs) } };
 }
 
 const msOf = ({ meanMs }: FanTime, part: Part): number => sum(USES_OF[part].map((use) => meanMs[use]));

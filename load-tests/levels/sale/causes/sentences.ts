@@ -5,11 +5,11 @@ import type { Cause, Remedy } from '../../../engine/run-folder/attempt.ts';
 import { formatMs, formatNumber, formatPercent, plural } from '../../../engine/statistics/numbers.ts';
 import { workersFor } from '../../../engine/statistics/worker-theory.ts';
 import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
-import type { Facts, StageTime } from './facts.ts';
+import { type Facts, isDominant, type StageTime } from './facts.ts';
 import type { ShopSigns } from './measured-sale.ts';
 import type { Outliers } from './members.ts';
 import type { Finding } from './rules.ts';
-import { BUSY_BROKERS, FULL_CPU, RESERVE, WORKER } from './thresholds.ts';
+import { BUSY_BROKERS, FULL_CPU, NOTABLE_MS, RESERVE, WORKER } from './thresholds.ts';
 
 type Change = readonly [flag: string, value: string | number, words: string];
 
@@ -296,7 +296,7 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
   'database-down': () => causeOf('database', 'database-down', 'PostgreSQL, which did not respond for a while'),
   unseen: () => causeOf('failure', 'unseen', 'unknown, because this check cannot see the log'),
   undelivered: () => causeOf('slow', 'brokers', 'the brokers, from which accepted orders did not reach the workers'),
-  stall: (facts) => workerCause(facts, 'stall', `one confirmed no order for ${formatMs(facts.workers.stallMs)}`),
+  stall: (facts) => workerCause(facts, 'stall', `a worker confirmed no order for ${formatMs(facts.workers.stallMs)}`),
   'slow-batches': (facts) =>
     workerCause(facts, 'slow-batches', `they keep up, but a batch takes ${formatMs(facts.workers.meanBatchMs)}`),
   'catching-up': (facts) =>
@@ -379,17 +379,38 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
 
 export const describeFinding = (finding: Finding, facts: Facts): Cause => SENTENCES[finding](facts);
 
+/** Empty unless a few orders waited noticeably for one service, as after a lost response that the shop had to retry. */
+function outlierText({ lock, payment, publish }: Facts['services'], isWithoutLog = false): string {
+  const named = [
+    ['Redis', lock],
+    ['the payment provider', payment],
+    [isWithoutLog ? 'the database' : 'the brokers', publish],
+  ] as const;
+  const [name, service] = named.find(([, { time }]) => time.ms >= NOTABLE_MS && isDominant(time)) ?? [];
+  return service === undefined ? '' : `Only a few orders were slow, because ${name} took ${timeText(service.time)}. `;
+}
+
 /** For a sale without a finding. Larger batches are cheaper per order, so idle time shows only the least that workers can do. */
-export function describeRoom({ buyers, backlog, workers: { busiestTimeShare } }: Facts): Cause {
+export function describeRoom({
+  sale: { absentBrokers = [], isWithoutLog },
+  services,
+  buyers,
+  backlog,
+  workers: { busiestTimeShare },
+}: Facts): Cause {
   const rate = Math.floor(buyers.offeredRate / Math.max(WORKER.minBusyForRoom, busiestTimeShare));
   const left =
     backlog.showsWork && busiestTimeShare < WORKER.maxBusyForRoom
       ? `The workers have room for at least ${plural(rate, 'order')} per second; the room of the other stages is unknown`
       : 'How much room is left is unknown';
+  const absence =
+    absentBrokers.length === 0
+      ? ''
+      : `The other brokers took over the work of ${numbered('broker', absentBrokers)}, which stopped responding, and no order waited long for that. `;
   return causeOf(
     'none',
     'none',
     'none found',
-    `Nothing needs to change. ${left}, and a test with --find-limit measures it.`,
+    `${absence}Nothing needs to change. ${outlierText(services, isWithoutLog)}${left}, and a test with --find-limit measures it.`,
   );
 }

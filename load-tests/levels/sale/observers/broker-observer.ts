@@ -81,6 +81,7 @@ export class BrokerObserver implements AsyncDisposable {
         ? outages.filter((outage) => outage.to >= from - LOOK_BACK_MS)
         : undefined,
       brokers: brokers?.filter(({ id }) => !absent.includes(id)),
+      absentBrokers: absent,
       replicasBehind,
     };
   }

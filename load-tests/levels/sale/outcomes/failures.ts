@@ -25,7 +25,7 @@ const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE',
 const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
   [NOT_SENT]: 'the buyer could not start on time',
   [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
-  CONNECTION_REFUSED: `nothing listens at the address of ${server ?? 'the target'}`,
+  CONNECTION_REFUSED: `nothing listens at the address of ${server ?? 'the shop'}`,
   TIMEOUT: `${server ?? 'the shop'} did not respond in time`,
   HTTP_502: `the proxy cannot reach ${server ?? 'the booking API'}`,
   HTTP_504: `${server ?? 'the booking API'} did not respond to the proxy in time`,

@@ -256,7 +256,11 @@ export class SaleTrial implements Trial {
       this.#settings,
     );
     const measurement = this.#load.summarize(load, { ...observed, lostOrderIds });
-    const harm = { failedRequests: loadReaders.failed(measurement), lost: verdict.lost?.found ?? 0 };
+    const harm = {
+      failedRequests: loadReaders.failed(measurement),
+      lost: verdict.lost?.found ?? 0,
+      hasSlowBroker: /^slow-(broker|partition)$/.test(measurement.bottleneck?.cause ?? ''),
+    };
     const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
     const optionalFigures = Object.entries({
       lastRowMs: rows.lastAt === null ? undefined : rows.lastAt - load.beganAt,

@@ -7,6 +7,7 @@ import { median } from '../../../engine/statistics/median.ts';
 import { expectedOutcome } from '../../checks/expected-outcome.ts';
 import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../../engine/verdict.ts';
 import type { NamedFault } from '../../faults/index.ts';
+import { NOTABLE_MS } from '../causes/thresholds.ts';
 import type { Decisions, OrderTimes } from '../outcomes/confirmations.ts';
 import { lateOrdersInStores } from '../outcomes/late-orders.ts';
 import { saleFaults, victimOf } from '../faults/sale-faults.ts';
@@ -175,6 +176,8 @@ interface Sale {
   readonly decisions: Decisions;
   readonly failedRequests: number;
   readonly lost: number;
+  /** Whether the verdict has found a broker or a partition that was slower than the others. */
+  readonly hasSlowBroker?: boolean;
 }
 
 /** A fault that has not put the sale to the test must not count as survived. */
@@ -182,16 +185,27 @@ export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): 
   const timeOf = ({ orderId, orderedAt }: OrderTimes): number =>
     (sale.decisions.get(orderId)?.at ?? Infinity) - orderedAt;
   const isBefore = (order: OrderTimes): boolean => order.orderedAt + timeOf(order) < sale.beganAt + fault.atMs;
-  const before = sale.orders.filter(isBefore).map(timeOf);
-  const after = sale.orders.filter((order) => !isBefore(order)).map(timeOf);
-  const slowestBefore = before.reduce((max, ms) => Math.max(max, ms), 0);
-  const hasSlowed = after.some((ms) => ms > slowestBefore + 250) || median(after) > 1.25 * median(before) + 10;
+  const before = sale.orders.filter(isBefore);
+  const after = sale.orders.filter((order) => !isBefore(order));
+  const hasOutlier = (msOf: (order: OrderTimes) => number): boolean => {
+    const slowestBefore = before.reduce((max, order) => Math.max(max, msOf(order)), 0);
+    return after.some((order) => msOf(order) > slowestBefore + NOTABLE_MS);
+  };
+  const hasSlowed =
+    hasOutlier(timeOf) ||
+    hasOutlier(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt) ||
+    median(after.map(timeOf)) > 1.25 * median(before.map(timeOf)) + 10;
   const needsNoDelay = saleFaults(settings).some((one) =>
     UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
   );
-  const wasNoticed = sale.failedRequests > 0 || hasSlowed || (needsNoDelay && after.length > 0);
+  const wasNoticed =
+    sale.failedRequests > 0 ||
+    hasSlowed ||
+    (sale.hasSlowBroker === true && faultsOfBrokers(settings).length > 0) ||
+    (needsNoDelay && after.length > 0);
   if (sale.lost > 0 || fault.noEffect !== undefined) return fault;
-  if (!wasNoticed) return { ...fault, noEffect: 'no order failed or became slower' };
+  if (!wasNoticed)
+    return { ...fault, noEffect: 'no order failed, or was much slower than the slowest one before the fault' };
   return expectedLoss(settings) === 'certain'
     ? { ...fault, noEffect: `it should lose orders with acks=${settings.acks}, and lost none` }
     : fault;
