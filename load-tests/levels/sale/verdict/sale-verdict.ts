@@ -189,7 +189,11 @@ export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): 
   const after = sale.orders.filter((order) => !isBefore(order));
   const hasOutlier = (msOf: (order: OrderTimes) => number): boolean => {
     const slowestBefore = before.reduce((max, order) => Math.max(max, msOf(order)), 0);
-    return after.some((order) => msOf(order) > slowestBefore + NOTABLE_MS);
+    const countAbove = (ms: number): number => after.filter((order) => msOf(order) > ms).length;
+    // One order can be unlucky, so a smaller delay counts only if several had it.
+    return (
+      countAbove(slowestBefore + NOTABLE_MS) > 0 || countAbove(Math.max(2 * slowestBefore, slowestBefore + 100)) >= 3
+    );
   };
   const hasSlowed =
     hasOutlier(timeOf) ||
