@@ -240,7 +240,8 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     'few-replicas',
     /brokers 2 and 3.*`min.insync.replicas` \(2\)/,
   ],
-  [stalled, outage('stuck-followers'), 'stuck-followers', /broker 2 got no new records/],
+  [stalled, { ...outage('stuck-followers'), ...brokers() }, 'stuck-followers', /broker 2 got no new records/],
+  [stalled, outage('stuck-followers', { brokers: [1] }), 'slow-broker', /broker 2 of 3/],
   [{}, { ...outage('failover'), ...brokers() }, 'none', /^Nothing/],
   [
     { stutterMs: 2000, batchMs: 400, maxBatch: 500 },

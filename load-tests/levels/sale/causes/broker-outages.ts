@@ -138,13 +138,13 @@ function fewReplicas({ from, to, silent, partitions }: Period, minInsyncReplicas
   return isShort ? [{ type: 'few-replicas', from, to, brokers: silent, didRespond: silent.length === 0 }] : [];
 }
 
-/** Only a follower in the ISR holds up orders. One that is silent is a slow broker, which has a finding of its own. */
+/** Only a follower in the ISR holds up orders. If it or its leader is silent, that is a slow broker, which has a finding of its own. */
 function stuckFollowers(periods: readonly Period[], stuck: readonly StuckReplica[]): Found[] {
   const long = stuck.filter((one) => lengthOf(one) >= OUTAGE.minStuckMs);
   return long.flatMap(({ from, to, broker, partition }) => {
     const during = periods.filter((period) => overlap(period, { from, to }));
     const isInSync = during[0]?.partitions.some((one) => one.partition === partition && one.isr.includes(broker));
-    if (!isInSync || during.some(({ silent }) => silent.includes(broker))) return [];
+    if (!isInSync || during.some(({ silent }) => silent.length > 0)) return [];
     return { type: 'stuck-followers', from, to, brokers: [broker], didRespond: true } as const;
   });
 }

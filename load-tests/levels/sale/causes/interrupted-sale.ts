@@ -25,7 +25,11 @@ export function noticedOutages(sale: MeasuredSale): BrokerOutage[] {
   const isCrowded = failures.some(({ reason }) => reason === 'OVERLOADED');
   const hasSymptoms = failures.some(({ reason }) => SYMPTOMS.test(reason));
   const selling = { from: sale.beganAt - OUTAGE.maxFailureDelayMs, to: sale.beganAt + sale.sellingMs };
+  const hasSlowBroker = silentBrokers(sale.brokers).names.length > 0;
   const isNoticed = (outage: BrokerOutage): boolean => {
+    // A broker that keeps pausing also stops its followers, and the finding about it says more.
+    const isPause = outage.type === 'no-leader' && lengthOf(outage) < OUTAGE.minLateAckMs && sale.replicas !== 1;
+    if (hasSlowBroker && (isPause || outage.type === 'stuck-followers')) return false;
     if (isCrowded && outage.type !== 'failover' && lengthOf(outage) < OUTAGE.minInCrowdMs) return false;
     const delays = (span: Span): boolean => overlap(span, outage) && lengthOf(span) >= NOTABLE_MS;
     return (hasSymptoms && overlap(outage, selling)) || orders.some((order) => delays(spanOf(sale, order)));
