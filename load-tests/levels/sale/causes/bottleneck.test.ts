@@ -241,7 +241,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     /brokers 2 and 3.*`min.insync.replicas` \(2\)/,
   ],
   [stalled, { ...outage('stuck-followers'), ...brokers() }, 'stuck-followers', /broker 2 got no new records/],
-  [stalled, outage('stuck-followers', { brokers: [1] }), 'slow-broker', /broker 2 of 3/],
+  [{ stutterMs: 400, publish: 30 }, outage('stuck-followers', { brokers: [1] }), 'slow-broker', /broker 2 of 3/],
   [{}, { ...outage('failover'), ...brokers() }, 'none', /^Nothing/],
   [
     { stutterMs: 2000, batchMs: 400, maxBatch: 500 },
