@@ -19,7 +19,10 @@ const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 4000;
 /** The order's timer starts the repetitions again if it still needs a decision. */
 const MAX_DURATION_MS = 10 * 60_000;
-/** A search misses a payment for up to a minute. One that appears after this time is cancelled, because it has no order. */
+/**
+ * A search usually misses a payment for less than a minute, but for up to an hour during an outage of the provider. A
+ * payment that appears after this time is cancelled later, because it has no order. Until then, it is a hold on the card.
+ */
 const SEARCH_MS = 90_000;
 
 export type Authorization =

@@ -1,8 +1,8 @@
 /**
  * The adapter for Stripe, and for the simulated provider, which has the same API.
  *
- * Stripe's search lags by up to a minute, and is not available in India. It is used only if the idempotency key cannot
- * be repeated.
+ * Stripe's search lags by up to a minute, or an hour during an outage, and is not available in India. It is used only if
+ * the idempotency key cannot be repeated.
  */
 import { type RefundAtProvider, orderNumberOf } from '@seatlog/booking';
 import { abortable, errorMessage } from '@seatlog/runtime';
