@@ -15,6 +15,8 @@ configMapGenerator:
       - SHOP_URL=https://tickets.example.com
       - PUBLIC_SHOP=true
       - SEED_DEMO_EVENT=false
+      # The two pods of fulfilment together leave half of PAYMENT_RATE_LIMIT to new orders.
+      - PAYMENT_SETTLEMENT_PERCENT=25
 # Every other address for browsers follows from SHOP_URL.
 replacements:
   - source: { kind: ConfigMap, name: ticketing, fieldPath: data.SHOP_URL }
