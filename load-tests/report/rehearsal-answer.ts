@@ -20,8 +20,8 @@ const PACE_NAMES = {
 
 function unsoldText({ seats: { free, held } }: Rehearsal): string {
   if (free === null) return 'the seat list was not read at the end';
-  if (free === 0) return held ? `${plural(held, 'seat')} stayed in abandoned baskets` : 'no seat stayed free';
-  return `${plural(free, 'seat')} stayed free${held ? `, and ${formatNumber(held)} in abandoned baskets` : ''}`;
+  if (free === 0) return held ? `${plural(held, 'seat')} stayed in baskets or undecided orders` : 'no seat stayed free';
+  return `${plural(free, 'seat')} stayed free${held ? `, and ${formatNumber(held)} in baskets or undecided orders` : ''}`;
 }
 
 /** Returns when every seat was taken, unless the hall was sold out at that moment too. */

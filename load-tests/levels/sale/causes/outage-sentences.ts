@@ -72,7 +72,7 @@ function fewReplicas(outage: BrokerOutage, { minInsyncReplicas, acks }: Measured
       : 'the brokers commit no order, and the workers cannot read it';
   return [
     `a lack of in-sync replicas: ${who}partitions had fewer working replicas than \`min.insync.replicas\` (${minInsyncReplicas}) for ${duration(outage)}`,
-    `Until enough replicas are back, ${effect}. A lower value would keep selling, but could lose orders.`,
+    `Until enough replicas are back, ${effect}.`,
   ];
 }
 

@@ -9,7 +9,7 @@ import { type Facts, isDominant, type StageTime } from './facts.ts';
 import type { ShopSigns } from './measured-sale.ts';
 import type { Outliers } from './members.ts';
 import type { Finding } from './rules.ts';
-import { BUSY_BROKERS, FULL_CPU, NOTABLE_MS, RESERVE, WORKER } from './thresholds.ts';
+import { BUSY_BROKERS, FULL_CPU, MEMBER, NOTABLE_MS, RESERVE, WORKER } from './thresholds.ts';
 
 type Change = readonly [flag: string, value: string | number, words: string];
 
@@ -251,7 +251,7 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
     causeOf(
       'slow',
       'slow-partition',
-      `the broker that leads ${numbered('partition', slow.names)}, whose slowest acknowledgements took ${against(slow)}`,
+      `the broker that leads ${numbered('partition', slow.names)}, whose slowest ${Math.round(100 * MEMBER.slowShare)} % of acknowledgements took an average of ${against(slow)}`,
       '`seatlog topics describe reservation-events` shows which one that is.',
     ),
   'slow-api': ({ members: { apis: slow } }) =>

@@ -47,3 +47,8 @@ it('orders without a decision stay in the backlog, and have no time', () => {
 it('a rejected order leaves the backlog, but is not confirmed', () => {
   expect(measure((at) => at + 20, true).figures).toMatchObject({ confirmedPerSecond: 0, maxBacklog: 1 });
 });
+
+it('a pause from which the workers have recovered is no growth of the backlog', () => {
+  const { figures } = measure((acceptedAt) => (acceptedAt > 4000 && acceptedAt < 8000 ? 8000 : acceptedAt + 20));
+  expect(figures).toMatchObject({ confirmedPerSecond: 10, backlogGrowthShare: 0 });
+});

@@ -149,7 +149,10 @@ export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Pe
     sum(waits.map(({ from, to }) => Math.max(0, Math.min(to, start + thirdMs) - Math.max(from, start)))) / thirdMs;
   const first = meanBacklog(beganAt);
   const last = meanBacklog(beganAt + 2 * thirdMs);
-  if (last <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
+  // A backlog that is gone by the end came from a pause, and not from workers that are too slow.
+  const endsAt = beganAt + sellingMs;
+  const atEnd = waits.filter(({ from, to }) => from <= endsAt && to >= endsAt).length;
+  if (Math.min(last, atEnd) <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
   return Math.min(1, Math.max(0, (last - first) / ((2 / 3) * waits.length)));
 }
 
