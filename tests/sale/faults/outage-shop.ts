@@ -104,7 +104,8 @@ export class OutageShop implements AsyncDisposable {
     // The mails of a test event would stay in the mailbox.
     await this.stack.rows('UPDATE events SET test = false, revision = revision + 1 WHERE id = $1', [eventId]);
     await using resources = new AsyncDisposableStack();
-    const api = resources.adopt(new BookingApi(this.stack.endpoints.bookingApiUrl, CONNECTIONS), () => api.destroy());
+    const api = new BookingApi(this.stack.endpoints.bookingApiUrl, CONNECTIONS);
+    resources.defer(() => api.destroy());
     const journal = new Journal();
     const buyer = new Buyer(api, journal, { patienceMs: durationMs + MAX_RECOVERY_MS, retryDelayMs: () => RETRY_MS });
     const visitors: Visitor[] = [];

@@ -159,7 +159,7 @@ export class MailServer {
 
 /** Nodemailer would keep the addresses of a host for five minutes, and wait minutes for one that is down. */
 function getSocket(
-  { host, secure, port, localAddress }: ConnectionUrlOptions,
+  { host, secure, port, localAddress }: ConnectionUrlOptions & { readonly localAddress?: string | undefined },
   done: (error: null, socket: { connection: Socket }) => void,
 ): void {
   const endpoint = { host, port: Number(port) || (secure ? 465 : 587), localAddress };
