@@ -1,19 +1,23 @@
 /** `@ClientAddress()` passes the address of the client to a route parameter. An IPv6 address is reduced to its network. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP, isIPv6 } from 'node:net';
-import { createParamDecorator, Inject, Injectable, type PipeTransform } from '@nestjs/common';
+import { createParamDecorator, Inject, Injectable, Optional, type PipeTransform } from '@nestjs/common';
 import { BookingProblem, requestFingerprint } from '@seatlog/booking';
 import { bareValue } from '@seatlog/runtime';
 import { hasBearerSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
-import { SharedAddresses } from '../session/shared-addresses.ts';
 
 interface Source {
   /** undefined once the client has reset the connection. */
   readonly ip: string | undefined;
   readonly headers: IncomingHttpHeaders;
+}
+
+/** Is told the address of each request, in the modules that provide it. */
+export abstract class AddressObserver {
+  abstract observe(address: string, headers: IncomingHttpHeaders): void;
 }
 
 const RequestSource = createParamDecorator(
@@ -25,7 +29,7 @@ export class AddressPipe implements PipeTransform<Source, string> {
   constructor(
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER' | 'OPERATOR_SECRET'>,
-    @Inject(SharedAddresses) private readonly shared: Pick<SharedAddresses, 'observe'>,
+    @Optional() @Inject(AddressObserver) private readonly observer?: AddressObserver,
   ) {}
 
   transform({ ip, headers }: Source): string {
@@ -40,7 +44,7 @@ export class AddressPipe implements PipeTransform<Source, string> {
     // Nobody waits for the response, and a request without an address would evade the limits.
     if (address === undefined) throw new BookingProblem('REQUEST_TIMEOUT', 'The connection is closed');
     const network = toNetwork(address);
-    this.shared.observe(network, headers);
+    this.observer?.observe(network, headers);
     return network;
   }
 }

@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { AddressObserver } from '../http/client-address.ts';
 import { SessionOrdersController } from './session-orders.controller.ts';
 import { SessionOrdersService } from './session-orders.service.ts';
 import { SessionController } from './session.controller.ts';
@@ -7,7 +8,7 @@ import { SharedAddresses } from './shared-addresses.ts';
 
 @Module({
   controllers: [SessionController, SessionOrdersController],
-  providers: [SessionService, SessionOrdersService, SharedAddresses],
-  exports: [SessionService, SharedAddresses],
+  providers: [SessionService, SessionOrdersService, { provide: AddressObserver, useClass: SharedAddresses }],
+  exports: [SessionService, AddressObserver],
 })
 export class SessionModule {}

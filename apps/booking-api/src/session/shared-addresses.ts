@@ -7,6 +7,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import type { AddressObserver } from '../http/client-address.ts';
 import { SessionService } from './session.service.ts';
 
 /** Only the first sessions of each interval are counted, so a crowd costs neither memory nor time. */
@@ -15,7 +16,7 @@ const SAMPLE = { sessions: 200, intervalMs: 3_600_000 };
 const MANY_SESSIONS = 16;
 
 @Injectable()
-export class SharedAddresses {
+export class SharedAddresses implements AddressObserver {
   readonly #sessions = new Set<string>();
   readonly #sessionsByAddress = new Map<string, number>();
   #sampledSince = -Infinity;

@@ -36,7 +36,6 @@ import { PagesController } from '../pages/pages.controller.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 import { CheckoutController } from '../reservations/checkout.controller.ts';
 import { SessionService } from '../session/session.service.ts';
-import { SharedAddresses } from '../session/shared-addresses.ts';
 import { CheckIns } from '../waiting-room/check-ins.ts';
 import { EntranceService } from '../waiting-room/entrance.service.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
@@ -123,7 +122,6 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
     Gates,
     ProviderLimit,
     SessionService,
-    SharedAddresses,
   ];
   const checkout = CheckoutModule.register({
     providers: [
