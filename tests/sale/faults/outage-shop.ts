@@ -87,7 +87,7 @@ export class OutageShop implements AsyncDisposable {
         REDIS_URL: `redis://${at('redis')}`,
         BROKERS: at('broker'),
         PAYMENT_SIMULATOR_URL: `http://${at('provider')}`,
-        SMTP_URL: `smtp://${at('mail')}${settings === 'default' ? '' : '?greetingTimeout=4000'}`,
+        SMTP_URL: `smtp://${at('mail')}`,
       },
     });
     return new OutageShop(resources.use(stack), relays, mail.state.tickets, resources.move());

@@ -199,6 +199,14 @@ it.each([5, 240, 7200])(
   },
 );
 
+it('E10: new mails that seem to meet an outage do not make the next new one wait', async () => {
+  const { run, send, due, outcomes } = deliveryOf(Array.from({ length: 30 }, () => LINKS));
+  for (const mail of due) mail.attempts = 1;
+  send.mockImplementation(async (_, { mailId }) => (mailId < 29 ? outcomeOfFailure(OUTAGE, 1, false) : SENT));
+  await run(1000);
+  expect(outcomes().at(-1)).toEqual(SENT);
+});
+
 it('F74: keeps the mails of a test event while the server fails', async () => {
   const { run, send, due, readOrders, outcomes } = deliveryOf([LINKS]);
   const [mail] = due;

@@ -142,7 +142,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     return this.#claims.run(async (limit) => {
       const ownIds = [...this.#deliveries.keys()];
       const { due, postponed } = await this.mails.claim(outage ? 'probe' : Math.min(limit, free), LEASE_MS, ownIds);
-      if (outage !== null && due.length > 0) {
+      // New mails follow each other without a pause, because the failure may only be that of some recipients.
+      if (outage !== null && due.some(({ attempts }) => attempts > 1)) {
         outage.nextProbeAt = performance.now() + backoffMs(outage.probes++, POLL_INTERVAL_MS, MAX_OUTAGE_DELAY_MS);
       }
       if (postponed > 0) this.#quickPolls = QUICK_POLLS.count;

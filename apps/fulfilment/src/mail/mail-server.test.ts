@@ -17,7 +17,7 @@ async function connect(handlers: SMTPServerOptions, query = 'greetingTimeout=600
   await once(socket, 'listening');
   onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
   const { port } = socket.address() as AddressInfo;
-  const server = new MailServer(`smtp://127.0.0.1:${port}?${query}`, 'shop@example.org');
+  const server = new MailServer(`smtp://127.0.0.1:${port}?${query}`, 'shop@example.org', 1);
   onTestFinished(() => server.close(0));
   const send = async (name: string): Promise<string> => {
     return (await server.send(mailTo(name), { messageId: name, attempts: 1 } as never)).status;
@@ -181,6 +181,7 @@ it.each([
   ['', 5],
   ['&maxConnections=2', 2],
   ['&maxConnections=20', 5],
+  ['&rateLimit=14', 5],
 ])('E10: waits for a server that is slow after the text, with no further connection: %j', async (query, limit) => {
   const texts: (() => void)[] = [];
   let connections = 0;

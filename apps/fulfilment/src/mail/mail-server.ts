@@ -69,17 +69,17 @@ export class MailServer {
   readonly #waiting: ((connection: Transporter) => void)[] = [];
   #isClosed = false;
 
-  constructor(url: string, from: string) {
+  constructor(url: string, from: string, beforeTextMs = BEFORE_TEXT_MS) {
     // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
     // refuses. A `name` in the URL takes precedence.
     const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(from)?.[1] ?? '');
-    const { greetingTimeout, maxConnections, ...options } = parseConnectionUrl(url);
+    const { greetingTimeout = 0, maxConnections, rateLimit, ...options } = parseConnectionUrl(url);
+    const length = Math.min(CONNECTIONS, Number(maxConnections) || Infinity, Number(rateLimit) || Infinity);
     // Nodemailer would use TLS on port 465, whatever the scheme.
-    this.#options = { name, ...TIMEOUTS, ...options, secure: new URL(url).protocol === 'smtps:' };
+    const secure = new URL(url).protocol === 'smtps:';
+    this.#options = { name, ...TIMEOUTS, ...options, secure, rateLimit: Math.floor(Number(rateLimit ?? 0) / length) };
     this.#from = from;
-    this.#beforeTextMs = Number(greetingTimeout) || BEFORE_TEXT_MS;
-    // Each connection would have the whole `rateLimit` for itself.
-    const length = 'rateLimit' in options ? 1 : Math.min(Number(maxConnections) || CONNECTIONS, CONNECTIONS);
+    this.#beforeTextMs = Math.max(Number(greetingTimeout), beforeTextMs);
     this.#free = Array.from({ length }, () => this.#newConnection());
   }
 

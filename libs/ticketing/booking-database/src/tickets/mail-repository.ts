@@ -133,12 +133,13 @@ export class MailRepository {
    *
    * A mail that waits for a capture is put back, for longer the older it is. `savePayments` makes it due again.
    *
-   * A `probe` is one mail that tests a failing server. It has the fewest attempts, so that mails which fail for a reason
-   * of their own cannot keep a new one waiting.
+   * A `probe` is one mail that tests a failing server. New mails come first, so that those which fail for a reason
+   * of their own cannot keep them waiting.
    */
   async claim(limit: number | 'probe', leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
     const order = sql`${isNotice}, next_attempt_at`;
-    const first = limit === 'probe' ? sql`ORDER BY attempts, ${order} LIMIT 1` : sql`ORDER BY ${order} LIMIT ${limit}`;
+    const first =
+      limit === 'probe' ? sql`ORDER BY attempts > 0, ${order} LIMIT 1` : sql`ORDER BY ${order} LIMIT ${limit}`;
     const statement = sql<DueMail & { isWaiting: boolean }>`
       WITH due AS MATERIALIZED (
         SELECT id FROM mails AS mail
