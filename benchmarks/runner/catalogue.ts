@@ -163,8 +163,7 @@ export const BENCHMARKS = {
   outages: {
     measures: 'the time from the end of an outage until the shop is whole, for each part and kind of fault',
     positionals: { parts: choices('postgres', 'redis', 'broker', 'provider', 'mail', 'all') },
-    options: { faults: value(FAULTS.join(), faults), seconds: value('45,240', positives) },
-    onlyByName: 'takes twenty minutes',
+    options: { faults: value(FAULTS.join(), faults), seconds: value('45', positives) },
   },
   generator: {
     measures: 'the CPU time of an order in the load generator, beside autocannon',
