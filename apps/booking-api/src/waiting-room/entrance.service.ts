@@ -81,12 +81,13 @@ export class EntranceService {
   }
 
   /** Counts a visitor of an event that has no queue. With a setting, one visitor is enough to open it. */
-  arrive({ eventId, sessionId, address, isSessionDerived, isPage }: Visitor, isOrder = false): void {
+  arrive({ eventId, sessionId, address, isSessionDerived, isPage }: Visitor, orderId?: string): void {
     if (isSessionDerived || !this.#mayOpenQueue(eventId)) return;
     const sale = { eventId, saleStartsAt: this.saleOf(eventId).startsAt };
     // The log reports a failure, and the visitor's request for a place tries again.
     if (this.needsQueue(eventId)) this.advance(eventId).catch(() => {});
-    else this.visitors.add(sale, { sessionId, address, isOrder, isPage, at: Date.now() });
+    else
+      this.visitors.add(sale, { sessionId, address, isOrder: orderId !== undefined, orderId, isPage, at: Date.now() });
   }
 
   /** Returns whether the visitor has a place, or was let into the shop without one. */

@@ -68,3 +68,19 @@ it.each<[string, Stream, number]>([
   expect(count).toBe(expected);
   expect(counters[0]!.isCrowd({ eventId: '0', saleStartsAt: null }, 60_000)).toBe(false);
 });
+
+it.each([
+  ['repeat their orders', () => 'first', false],
+  ['place new orders', (round: number) => `order ${round}`, true],
+])('F74: buyers who have come slowly, and then all %s', (_, orderOf, isCrowd) => {
+  const settings = { WAITING_ROOM_SHOP_PACE: 0, WAITING_ROOM_PACE: 0, WAITING_ROOM_MAX_PACE: 0 };
+  const configuration = { ...settings, WAITING_ROOM_THRESHOLD: 10 } as never;
+  const counter = new VisitorCounter(configuration, {} as never, {} as never, { rooms: new Rooms() } as never);
+  counter.readCoreShare = () => 1;
+  const sale = { eventId: 'gala', saleStartsAt: null };
+  const order = (buyer: number, round: number, at: number) =>
+    counter.add(sale, { sessionId: `${buyer}`, isOrder: true, orderId: orderOf(round), at });
+  for (let buyer = 0; buyer < 20; buyer++) order(buyer, 0, 5000 * buyer);
+  for (let buyer = 0; buyer < 20; buyer++) order(buyer, 1, 200_000);
+  expect(counter.isCrowd(sale, 200_000)).toBe(isCrowd);
+});

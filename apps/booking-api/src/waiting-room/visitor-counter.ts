@@ -29,6 +29,7 @@ export interface Visit {
   readonly sessionId: string;
   readonly address?: string | undefined;
   readonly isOrder: boolean;
+  readonly orderId?: string | undefined;
   readonly isPage?: boolean | undefined;
   readonly at: number;
 }
@@ -79,7 +80,10 @@ export class VisitorCounter {
   }
 
   add({ eventId, saleStartsAt }: Sale, visit: Visit): void {
+    const previous = this.#visits.get(eventId)?.get(visit.sessionId);
     this.#remember(eventId, visit);
+    // During a long outage, the buyers who repeat their orders would add up to a crowd, and be sent to its queue (F74).
+    if (visit.orderId !== undefined && visit.orderId === previous?.orderId) return;
     const window = this.#windows.open(saleStartsAt, visit.at);
     const ofEvent = window.byEvent.get(eventId) ?? new Set();
     window.byEvent.set(eventId, ofEvent);

@@ -132,7 +132,7 @@ export class WaitingRoomService implements BuyerQueue {
 
   /** Tells whether a basket or an order may hold further seats. Outside of a turn, a buyer may only go on with a basket. */
   turnOf(request: TurnRequest, orderId?: string): ReturnType<BuyerQueue['turnOf']> {
-    const queue = this.#visit(request, orderId !== undefined);
+    const queue = this.#visit(request, orderId);
     const { eventId, sessionId, basketToken } = request;
     const hasBegun = basketToken !== undefined || this.#keepsTurn(request);
     if (queue === undefined) {
@@ -180,11 +180,11 @@ export class WaitingRoomService implements BuyerQueue {
     });
   }
 
-  #visit(visitor: Visitor, isOrder = false): Queue | undefined {
+  #visit(visitor: Visitor, orderId?: string): Queue | undefined {
     // Throws for an unknown event.
     this.catalogue.saleTimesOf(visitor.eventId);
     const queue = this.log.queueOf(visitor.eventId);
-    this.entrance.arrive(visitor, isOrder);
+    this.entrance.arrive(visitor, orderId);
     return queue;
   }
 
