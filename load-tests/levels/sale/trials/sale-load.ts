@@ -19,6 +19,7 @@ import type { FanSecond } from '../causes/fan-time.ts';
 import type { MeasuredSale } from '../causes/measured-sale.ts';
 import { paceOf } from '../causes/pace.ts';
 import { type Confirmations, type Decisions, measureConfirmations } from '../outcomes/confirmations.ts';
+import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
 import type { GeneratorJob, LoadResult } from '../buyers/generator.ts';
 import { type SaleGenerator, startGenerator } from '../buyers/start-generator.ts';
@@ -340,15 +341,17 @@ function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMea
   };
 }
 
-/** A buyer who learns that the seat is taken has been served. */
+/** A buyer who learns that the seat is taken has been served. So has one who waits for the provider's decision. */
 export function hasKeptUp(load: LoadResult, settings?: Settings): boolean {
   const { counts, beganAt, endedAt, crowd, seconds } = load;
   if (crowd !== undefined) return counts.dropped === 0 && crowd.placeP99Ms <= PLACE_TARGET_MS;
   if (load.shoppers !== undefined) return loadReaders.failedShare(measurementOf(load)) <= 1 - MIN_SERVED_SHARE;
-  const served = counts.started - counts.undecided - (counts.refused['OVERLOADED'] ?? 0);
+  const atProvider = load.failures.find(({ reason }) => reason === PAYMENT_UNDECIDED)?.count ?? 0;
+  const served = counts.started - counts.undecided + atProvider - (counts.refused['OVERLOADED'] ?? 0);
   const providerMs = Math.max(settings?.['provider-latency'] ?? 0, settings?.['provider-p99'] ?? 0);
   const maxMs = seconds * 1000 + providerMs + MAX_OVERRUN_MS;
-  return served >= counts.offered * MIN_SERVED_SHARE && endedAt - beganAt <= maxMs;
+  const busyMs = atProvider > 0 ? load.sellingMs : endedAt - beganAt;
+  return served >= counts.offered * MIN_SERVED_SHARE && busyMs <= maxMs;
 }
 
 /** Names the reason if no order was accepted. */
