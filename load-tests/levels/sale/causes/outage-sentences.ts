@@ -40,11 +40,13 @@ const duration = (outage: BrokerOutage): string => `${outage.hasEnded ? 'about' 
 function missingLeader(outage: BrokerOutage): string {
   const { type, brokers, didRespond, hasEnded } = outage;
   if (brokers.length === 0) return `partitions that had no leader for ${duration(outage)}`;
-  const [its, was] = brokers.length === 1 ? ['its', 'it was'] : ['their', 'they were'];
   const what = didRespond ? 'exchanged no records with the other brokers' : 'stopped responding';
-  const facts = `${numbered('broker', brokers)} ${what}, so ${its} partitions had no ${didRespond ? 'working ' : ''}leader for ${duration(outage)}`;
-  if (type === 'failover') return `a failover: ${facts}, until a new leader took over`;
-  return `a missing leader: ${facts}${hasEnded ? `, until ${was} back` : ''}`;
+  const areSeveral = brokers.length > 1;
+  const facts = `${numbered('broker', brokers)} ${what}, so ${areSeveral ? 'some of their' : 'its'} partitions had no ${didRespond ? 'working ' : ''}leader for ${duration(outage)}`;
+  if (type !== 'failover')
+    return `a missing leader: ${facts}${hasEnded ? `, until ${areSeveral ? 'they were' : 'it was'} back` : ''}`;
+  // One of several brokers may have come back before another one was replaced.
+  return `a failover: ${facts}, until ${areSeveral ? 'each partition had a new leader or its old one again' : 'a new leader took over'}`;
 }
 
 /** Without enough replicas, the controller may have lost its quorum, so the timeout alone need not explain the time. */
