@@ -3,10 +3,11 @@ import { type Curve, curveSeconds } from '../engine/generator/arrival-schedule.t
 import type { Settings } from '../engine/plan/settings.ts';
 import type { LoadPlan } from '../engine/plan/load-plan.ts';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
+import { isConfirmedRateSmoothed } from '../engine/statistics/attempt-figures.ts';
 import { judgeThresholds, limitOf, loadReaders, wasInterrupted } from '../engine/statistics/load-figures.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { saleLabel, formatMs, formatNumber, formatPercent, listOf, optional, plural } from './labels.ts';
-import { failedChecks, thresholdText } from './load-headline.ts';
+import { failedChecks, overlongSellingMs, thresholdText } from './load-headline.ts';
 import { listNotes } from './load-values.ts';
 import { rehearsalFacts } from './rehearsal-answer.ts';
 
@@ -32,6 +33,8 @@ export function loadFacts(load: LoadPlan, settings: Settings, attempt: Attempt):
       ? ''
       : `, up to ${formatNumber(series.reduce((most, point) => Math.max(most, point[name]), 0))}/s`;
   const failed = loadReaders.failed(attempt);
+  const sellingMs = overlongSellingMs(attempt);
+  const period = held ? 'all steps' : sellingMs === undefined ? 'total' : formatMs(sellingMs);
   return [
     {
       label: 'Offered',
@@ -41,7 +44,7 @@ export function loadFacts(load: LoadPlan, settings: Settings, attempt: Attempt):
     {
       label: 'Accepted',
       value: `${formatNumber(held?.ackedPerSecond ?? loadReaders.ratePerSecond(attempt))} orders/s`,
-      remark: `${formatNumber(counts.acked)} in ${held ? 'all steps' : 'total'}${peak('acked')}`,
+      remark: `${formatNumber(counts.acked)} in ${period}${peak('acked')}`,
     },
     {
       label: 'Latency',
@@ -77,12 +80,15 @@ function confirmationFacts({ figures, latencyMs: { toConfirmation }, steps }: At
   const { count, p50, p99, max } = toConfirmation;
   const theory = figures['theoryPerSecond'] ? `, ${formatNumber(figures['theoryPerSecond'])} in theory` : '';
   const growth =
-    backlogGrowthShare >= 0.01 ? `; it grew by ${formatPercent(backlogGrowthShare)} of the accepted orders` : '';
+    backlogGrowthShare >= 0.01
+      ? `; smoothed, it grew by ${formatPercent(backlogGrowthShare)} of the accepted orders`
+      : '';
+  const smoothing = isConfirmedRateSmoothed({ figures }) ? ', smoothed' : '';
   return [
     {
       label: 'Confirmed',
       value: `${formatNumber(confirmedPerSecond)} orders/s`,
-      remark: `while selling${theory}; ${formatNumber(count)} in ${steps ? 'that step' : 'the end'}`,
+      remark: `while selling${smoothing}${theory}; ${formatNumber(count)} in ${steps ? 'that step' : 'the end'}`,
     },
     {
       label: 'To confirmation',
@@ -144,7 +150,6 @@ export function loadFindings(
       'wanted a seat that was taken',
     ],
     [counts.refused['PAYMENT_DECLINED'], 'had a card declined'],
-    [undecided, `${undecided === 1 ? 'order' : 'orders'} got no definite response`],
   ].flatMap(([count, what]) => (count ? `${formatNumber(Number(count))} ${what}` : []));
   const thresholds = load.findsLimit ? [] : judgeThresholds(load.thresholds, attempt);
   return [
@@ -163,6 +168,7 @@ export function loadFindings(
     ...problems.slice(1).map((text) => ['Check', `✗ ${text}`] as const),
     ...thresholds.map((one) => ['Threshold', `${one.held ? '✓' : '✗'} ${thresholdText(one)}`] as const),
     ...(others.length === 0 ? [] : [['Buyers', listOf(others, 'and')] as const]),
+    ...(undecided === 0 ? [] : [['Orders', `${formatNumber(undecided)} got no definite response`] as const]),
   ];
 }
 

@@ -2,6 +2,7 @@
 import type { LoadPlan, Threshold } from '../engine/plan/load-plan.ts';
 import { type Attempt, type Cause, type Failure, isBrokerOutage, type Run } from '../engine/run-folder/attempt.ts';
 import type { FoundPace, Rehearsal } from '../engine/run-folder/rehearsal.ts';
+import { isConfirmedRateSmoothed } from '../engine/statistics/attempt-figures.ts';
 import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import { hasFigures, judgeThresholds, limitOf, loadReaders, mainAttempt } from '../engine/statistics/load-figures.ts';
 import { allTakenText } from '../engine/statistics/numbers.ts';
@@ -19,6 +20,10 @@ const LEADING_FAILED_SHARE = 0.1;
 /** Below this share of buyers who had to wait for a connection, the shop still had the planned load. */
 const NOTABLE_HELD_BACK_SHARE = 0.01;
 const SLOW_RESPONSE_MS = 1000;
+/** If the selling outlasts the arrivals by more than this share, the rates differ from those of the progress lines. */
+const NOTABLE_OVERRUN_SHARE = 0.03;
+/** After a fault, the report names a pause of the confirmations from this length on. */
+const NOTABLE_PAUSE_MS = 500;
 /** The table of failures has the others. */
 const MAX_NAMED_FAILURES = 3;
 
@@ -117,9 +122,16 @@ function declinedSentence({ counts, failures = [] }: Attempt): string {
   return count > 0 ? `${were(count, 'card')} declined.` : '';
 }
 
-function causesOf({ bottleneck, fault }: Pick<Attempt, 'bottleneck' | 'fault'>, hasTrouble = true): string {
+function faultSentence({ fault }: Attempt): string {
   const label = fault && faultLabel(fault.name).replace(/^(?!Redis)[A-Z](?=[a-z ]+\b)/, (first) => first.toLowerCase());
-  return join(label ? `Fault: ${label}.` : '', causeSentences(bottleneck, hasTrouble));
+  return label ? `Fault: ${label}.` : '';
+}
+
+const causesOf = (attempt: Attempt): string => join(faultSentence(attempt), causeSentences(attempt.bottleneck, true));
+
+/** The time until the last accepted order, if that is notably longer than the time in which the buyers arrived. */
+export function overlongSellingMs({ figures: { sellingMs = 0 }, seconds, steps }: Attempt): number | undefined {
+  return steps === undefined && sellingMs > (1 + NOTABLE_OVERRUN_SHARE) * 1000 * seconds ? sellingMs : undefined;
 }
 
 function rateSentence(attempt: Attempt): string {
@@ -127,7 +139,19 @@ function rateSentence(attempt: Attempt): string {
   const accepted = `The shop accepted ${plural(loadReaders.ratePerSecond(attempt), 'order')} per second`;
   const buyers = `from ${plural(attempt.counts.offered / attempt.seconds, 'buyer')} per second`;
   const p99 = `with a p99 of ${formatMs(loadReaders.p99Ms(attempt) ?? 0)}`;
-  return `${accepted} ${buyers}, ${p99}${confirmed === undefined ? '' : `, and confirmed ${formatNumber(confirmed)} per second`}.`;
+  const smoothing = isConfirmedRateSmoothed(attempt) ? ' (a smoothed rate)' : '';
+  const confirmations =
+    confirmed === undefined ? '' : `, and confirmed ${formatNumber(confirmed)} per second${smoothing}`;
+  const sellingMs = overlongSellingMs(attempt);
+  const period =
+    sellingMs === undefined ? '' : `The shop's rates are for the ${formatMs(sellingMs)} until its last accepted order.`;
+  return join(`${accepted} ${buyers}, ${p99}${confirmations}.`, period);
+}
+
+/** Empty unless a fault paused the confirmations too briefly to count as a cause. */
+function pauseSentence({ fault, bottleneck, figures: { stallMs = 0 } }: Attempt): string {
+  if (fault === undefined || bottleneck?.type !== 'none' || stallMs < NOTABLE_PAUSE_MS) return '';
+  return `The confirmations paused for ${formatMs(stallMs)}, and the workers caught up afterwards.`;
 }
 
 /** Empty unless the generator offered the shop less than the plan says. */
@@ -247,7 +271,8 @@ function isAlwaysNamed(main: Cause | undefined, hasTrouble: boolean): boolean {
 }
 
 /** If fans had trouble, their shopping does not explain it, so the verdict on the orders takes its place. */
-function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: boolean, hasRace: boolean): string {
+function paceSentences(attempt: Attempt, hasTrouble: boolean, hasRace: boolean): string {
+  const { rehearsal, bottleneck } = attempt;
   const { setBy, text = '' } = rehearsal?.pace ?? {};
   // The sentence on the pace has said why fans waited in the queue.
   const causes = bottleneck ? [bottleneck, ...(bottleneck.others ?? [])] : [];
@@ -261,11 +286,11 @@ function paceSentences({ rehearsal, bottleneck, fault }: Attempt, hasTrouble: bo
     (hasTrouble && wasOverloaded && (setBy === 'fans' || setBy === 'queue')) ||
     isAlwaysNamed(main, hasTrouble);
   const remedy = hasRemedy ? causeSentences(main && { ...main, others }, true) : '';
-  return join(fault ? causesOf({ fault }) : '', (hasTrouble || hasRace) && setBy === 'fans' ? '' : text, remedy);
+  return join(faultSentence(attempt), (hasTrouble || hasRace) && setBy === 'fans' ? '' : text, remedy);
 }
 
 function failedHeadline(attempt: Attempt, check: string): Headline {
-  const { verdict, shop, bottleneck, ...others } = attempt;
+  const { verdict, shop, bottleneck } = attempt;
   const [damage] = damagesOf(attempt);
   if (damage === undefined)
     return { type: 'unexpected', text: check, detail: join(causesOf(attempt), rateSentence(attempt)) };
@@ -278,7 +303,11 @@ function failedHeadline(attempt: Attempt, check: string): Headline {
     bottleneck && isBrokerOutage(bottleneck)
       ? join(`The brokers had ${bottleneck.text}.`, bottleneck.remedy?.text ?? '')
       : '';
-  return { type: 'unexpected', text: `${damage.clause}.`, detail: join(reason || example, causesOf(others), outage) };
+  return {
+    type: 'unexpected',
+    text: `${damage.clause}.`,
+    detail: join(reason || example, faultSentence(attempt), outage),
+  };
 }
 
 /** For a sale whose checks have passed. Its text can be empty if requests failed. */
@@ -308,7 +337,18 @@ function speedHeadline(load: LoadPlan, attempt: Attempt): Headline {
   if (trouble !== null) return { type: 'unknown', text: trouble, detail: join(cause, rates, requests, checked) };
   const { soldOutBuyers } = attempt.figures;
   const soldOut = soldOutBuyers ? `${plural(soldOutBuyers, 'buyer')} found the hall sold out.` : '';
-  return { type: 'clean', text: rates, detail: join(soldOut, causesOf(attempt, false), requests, checked) };
+  return {
+    type: 'clean',
+    text: rates,
+    detail: join(
+      soldOut,
+      faultSentence(attempt),
+      pauseSentence(attempt),
+      causeSentences(attempt.bottleneck, false),
+      requests,
+      checked,
+    ),
+  };
 }
 
 /** Returns what needs attention, or null. It is empty if the refusals say it all. */

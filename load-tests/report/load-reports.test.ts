@@ -74,6 +74,14 @@ it.each<[Partial<Attempt>, number, RegExp]>([
   [{ ...refusing(15_000), wasCpuFull: false, bottleneck: { type: 'gate', cause: 'gate', text: '' } }, 0, /--rate 400/],
   [{ ...refusing(2000), bottleneck }, 0, /^(?!.*capacity)/s],
   [{ ...refusing(15_000), bottleneck: { type: 'provider', text: '' } }, 0, /^(?!.*capacity)/s],
+  [{ figures: { sellingMs: 12_500 } }, 0, /800 orders per second.* rates are for the 12\.5 s until its last accepted/],
+  [{ figures: { sellingMs: 10_050, confirmedPerSecond: 9 } }, 0, /and confirmed 9 per second\.\n/],
+  [{ figures: { confirmedPerSecond: 9, backlogGrowthShare: 0.7 } }, 0, /confirmed 9 per second \(a smoothed rate\)/],
+  [
+    { fault, bottleneck: { type: 'none', text: '' }, figures: { stallMs: 1400 } },
+    0,
+    /Fault: leader killed\. The confirmations paused for 1\.4 s/,
+  ],
   [{ fault: { ...fault, noEffect: 'why' } }, 2, /^The test is inconclusive/],
 ])('L8 the headline hides no failure: %#', (attempt, exitCode, expected) => {
   const summary = summarizeRun(loadTest(attempt));
@@ -173,6 +181,7 @@ it.each<[Partial<Attempt>, RegExp]>([
     fans({ mostSoldMs: 30_000, allTakenMs: 55_000, soldOutMs: 125_000 }),
     /^clean: 90 % of the orders had their tickets after 30 s\. The hall was sold out after 2 min 5 s/,
   ],
+  [fans({ mostSoldMs: 7000, lastTicketMs: 9000, failedBuyers: 14 }), /90 % of the successful orders had their tickets/],
   [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^clean: The hall was sold out after 30 s/],
   [fans({ lastTicketMs: 9000, soldOutBuyers: 344 }), /^unknown: .* raced for the seats.*WAITING_ROOM_THRESHOLD/],
   [fans({ lastTicketMs: 9000, soldOutBuyers: 344, queuedBuyers: 400 }), /^clean/],

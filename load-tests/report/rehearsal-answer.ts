@@ -33,7 +33,8 @@ export function saleSentences(attempt: Attempt, rehearsal: Rehearsal): string[] 
   const ms = mostSoldMsOf(attempt);
   const end = endSentence(attempt, rehearsal);
   if (ms === undefined || ms === attempt.figures['lastTicketMs']) return [end];
-  return [`${formatPercent(MOST_ORDERS_SHARE)} of the orders had their tickets after ${duration(ms)}.`, end];
+  const orders = attempt.figures['failedBuyers'] ? 'successful orders' : 'orders';
+  return [`${formatPercent(MOST_ORDERS_SHARE)} of the ${orders} had their tickets after ${duration(ms)}.`, end];
 }
 
 function endSentence({ counts, figures: { soldOutMs, lastTicketMs } }: Attempt, rehearsal: Rehearsal): string {
@@ -128,7 +129,10 @@ export function rehearsalFacts({ figures, counts, seconds }: Attempt, rehearsal:
     {
       label: 'Saw an error',
       value: plural(errorFans, 'fan'),
-      remark: `${failedBuyers === 0 ? 'nobody' : formatNumber(failedBuyers)} gave up`,
+      remark:
+        failedBuyers === 0
+          ? 'nobody gave up'
+          : `${formatNumber(failedBuyers)} gave up${errorFans === 0 ? ' without seeing one' : ''}`,
     },
     hasPace
       ? {

@@ -5,7 +5,7 @@ export function causeSentences(bottleneck: Bottleneck | undefined, hasTrouble: b
   if (bottleneck === undefined) return '';
   const sentences = [bottleneck, ...(bottleneck.others ?? [])].flatMap(({ type, text, remedy }, index) => {
     if (type === 'none') return hasTrouble ? [] : (remedy?.text ?? []);
-    const beginning = index > 0 ? 'Another cause is' : hasTrouble ? 'The bottleneck is' : 'Orders wait longest for';
+    const beginning = index > 0 ? 'Another cause is' : hasTrouble ? 'The bottleneck is' : 'The longest waits come from';
     return [`${beginning} ${text}.`, remedy?.text ?? []].flat();
   });
   return sentences.join(' ');

@@ -1,6 +1,7 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import type { ConfirmationPoint, Latency } from '../../../engine/run-folder/attempt.ts';
+import { OVERLOAD_SHARE } from '../../../engine/statistics/attempt-figures.ts';
 import { partsOf } from '../../../engine/statistics/parts.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 
@@ -8,8 +9,6 @@ import { sum } from '../../../engine/statistics/sum.ts';
 export const PROMPT_MS = 1000;
 /** A backlog of the orders of this time is the work in progress of a shop that keeps up. */
 const USUAL_BACKLOG_MS = 500;
-/** Above this growth of the backlog, the workers set the pace. */
-const OVERLOAD_SHARE = 0.1;
 
 /** All times here are from the steady clock of the test, in milliseconds since the epoch. */
 export interface OrderTimes {
