@@ -15,6 +15,27 @@ it.each([
   expect([wait.observe(working, limitMs - 1), wait.observe(working, limitMs)]).toEqual(['working', 'given-up']);
 });
 
+it.each([
+  [3, 'given-up'],
+  [4, 'working'],
+])('after %d undecided orders in a row, a buyer who has waited for 15 s is in the state %s', (count, state) => {
+  const times: BankTimes = { patienceMs: 10_000 };
+  new BankWait(times, 0).observe(response(202), 50);
+  const waits = Array.from({ length: count }, (_, index) => new BankWait(times, 100 + index));
+  for (const wait of waits) wait.observe(working, 3000);
+  expect(waits[0]!.observe(working, 15_000)).toBe(state);
+});
+
+it('the patience of a buyer begins again when the provider is back', () => {
+  const times: BankTimes = { patienceMs: 10_000 };
+  new BankWait(times, 0).observe(response(202), 50);
+  const wait = new BankWait(times, 100);
+  const unavailable = response(503, { code: 'PAYMENT_UNAVAILABLE' });
+  for (const startedAt of [200, 300, 400, 500]) new BankWait(times, startedAt).observe(unavailable, 600);
+  new BankWait(times, 19_950).observe(response(202), 20_000);
+  expect([wait.observe(working, 29_999), wait.observe(working, 30_000)]).toEqual(['working', 'given-up']);
+});
+
 it('the payment stays undecided until a response is about its outcome', () => {
   const wait = new BankWait({ patienceMs: undefined }, 0);
   const busy = response(503, { code: 'OVERLOADED' });
