@@ -9,6 +9,7 @@ import { GroupOffsets } from '../group-offsets.ts';
 import type { ConsumerIdentity } from './consumers.ts';
 import { byPartition, type Position, type TopicLog } from './gaps.ts';
 import type { PositionRepository } from './position-repository.ts';
+import { refuseStaleEnds } from './stale-leader.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
 
@@ -26,6 +27,7 @@ export async function compareWithLog(
 ): Promise<{ readonly positions: readonly Position[]; readonly log: TopicLog }> {
   const positions = await repository.read(name);
   const log = await new GroupOffsets(client, group, topic).readLog();
+  await refuseStaleEnds(client.admin(), topic, positions, log);
   const lostRecordIds = await findLostRecords(positions, log, recordIdReader(client.admin(), topic), isKnown);
   return { positions, log: { ...log, lostRecordIds } };
 }

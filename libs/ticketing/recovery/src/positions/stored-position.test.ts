@@ -117,7 +117,7 @@ function positionAt(offset: number, options = {}, length = 2) {
   const fetchBatches = vi.fn().mockResolvedValue([]);
   const logger = { error: vi.fn(), warn: vi.fn(), debug: vi.fn() };
   const registry = new Registry();
-  const client = { admin: () => ({ fetchBatches }), consumer } as never;
+  const client = { admin: () => ({ fetchBatches, describeTopics: async () => [] }), consumer } as never;
   const watch = new RestoreWatch(repository as never, client, []);
   const positions = new StoredPositions(repository as never, watch, registry, logger as never);
   const write = vi.fn(async (records: Records): Promise<unknown> => applied.push(...namesOf(records)));
