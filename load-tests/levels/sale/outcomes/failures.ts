@@ -30,7 +30,7 @@ const explanationsFor = (server?: string): Readonly<Record<string, string>> => (
   HTTP_502: `the proxy could not reach ${server ?? 'the booking API'}`,
   HTTP_504: `${server ?? 'the booking API'} did not respond to the proxy in time`,
   SEAT_LOCK_UNAVAILABLE: 'the shop could not reach Redis, which locks the seats',
-  SEAT_MAP_WARMING: 'the shop was still loading its seats into Redis',
+  SEAT_MAP_WARMING: 'the shop was still loading its seats, or catching up with the log',
   STATUS_UNAVAILABLE: 'the shop could not reach PostgreSQL',
   RESERVATION_NOT_WRITTEN: 'the brokers did not accept the order',
   RESERVATION_UNKNOWN: 'the shop did not learn the outcome of the order in time',
