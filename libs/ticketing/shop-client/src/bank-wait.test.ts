@@ -36,6 +36,14 @@ it('the patience of a buyer begins again when the provider is back', () => {
   expect([wait.observe(working, 29_999), wait.observe(working, 30_000)]).toEqual(['working', 'given-up']);
 });
 
+it('an accepted order has the time for which its earlier requests waited for the bank', () => {
+  const wait = new BankWait({ patienceMs: undefined }, 0);
+  const accepted = { ...response(202), tookMs: 600 };
+  expect(wait.withBankTime(accepted, 700)).not.toHaveProperty('bankMs');
+  wait.observe({ ...working, tookMs: 3000 }, 3100);
+  expect(wait.withBankTime(accepted, 3950)).toMatchObject({ bankMs: 3250 });
+});
+
 it('the payment stays undecided until a response is about its outcome', () => {
   const wait = new BankWait({ patienceMs: undefined }, 0);
   const busy = response(503, { code: 'OVERLOADED' });

@@ -26,6 +26,9 @@ export function isBankWorking({ body }: ApiResponse | NoResponse): boolean {
   return body['reason'] === 'payment_processing';
 }
 
+const sentAt = (response: ApiResponse | NoResponse, now: number): number =>
+  now - (response.status === null ? 0 : (response.tookMs ?? 0));
+
 /** What all buyers of a shop share. */
 export interface BankTimes {
   /** No buyer gives up sooner. Without it, only the caller's own limit applies. */
@@ -45,6 +48,8 @@ export class BankWait {
   readonly #times: BankTimes;
   readonly #startedAt: number;
   #isStuck = false;
+  /** The start of the first request whose response was that the bank is working. */
+  #workingSince: number | undefined;
 
   constructor(times: BankTimes, now = performance.now()) {
     this.#times = times;
@@ -55,10 +60,17 @@ export class BankWait {
   observe(response: ApiResponse | NoResponse, now = performance.now()): 'not-working' | 'working' | 'given-up' {
     if (response.status === 202) this.#accepted(now);
     else if (isBankWorking(response) || response.body['code'] === 'PAYMENT_UNAVAILABLE') this.#stuck();
+    if (isBankWorking(response)) this.#workingSince ??= sentAt(response, now);
     if (isBankWorking(response)) this.undecided = response;
     else if (!UNDECIDED_CODES.has(response.body['code'])) this.undecided = null;
     if (this.undecided === null) return 'not-working';
     return now < this.#leavesAt() ? 'working' : 'given-up';
+  }
+
+  /** Adds the time of the earlier requests to a response, whose header `Server-Timing` covers only its own request. */
+  withBankTime(response: ApiResponse | NoResponse, now = performance.now()): ApiResponse | NoResponse {
+    if (this.#workingSince === undefined || response.status === null) return response;
+    return { ...response, bankMs: Math.max(0, sentAt(response, now) - this.#workingSince) };
   }
 
   #leavesAt(): number {

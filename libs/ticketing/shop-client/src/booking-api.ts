@@ -125,7 +125,7 @@ export class BookingApi {
     for (;;) {
       const response = await this.reserve(request);
       const state = bank.observe(response);
-      if (state !== 'working' || performance.now() > end) return bank.undecided ?? response;
+      if (state !== 'working' || performance.now() > end) return bank.undecided ?? bank.withBankTime(response);
       await sleep(BANK_POLL_MS);
     }
   }

@@ -43,6 +43,8 @@ export interface Order {
   readonly timing?: string | undefined;
   /** How long that response took, without earlier attempts. */
   readonly requestMs?: number | undefined;
+  /** How long the earlier attempts waited for the bank. */
+  readonly bankMs?: number | undefined;
   readonly request: Purchase;
   readonly acceptedAt: number;
 }
@@ -111,7 +113,7 @@ export class Buyer {
     for (let attempt = 0; ; attempt += 1) {
       const begin = performance.now();
       const response = await this.api.reserve(request);
-      const result = interpretResponse(request, response, performance.now());
+      const result = interpretResponse(request, bank.withBankTime(response), performance.now());
       this.#journal?.write(reserveEntry(request, outcomeOf(result), Date.now()));
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
@@ -204,9 +206,20 @@ export function interpretResponse(
   ) {
     return { type: 'gave-up', reason: `202 response with missing fields: ${JSON.stringify(response.body)}` };
   }
-  const { timing, tookMs: requestMs } = response;
+  const { timing, tookMs: requestMs, bankMs } = response;
   const partitions = partitionsOf(response, request);
-  const order = { orderId, reservationIds, token, statusUrl, request, acceptedAt, partitions, timing, requestMs };
+  const order = {
+    orderId,
+    reservationIds,
+    token,
+    statusUrl,
+    request,
+    acceptedAt,
+    partitions,
+    timing,
+    requestMs,
+    bankMs,
+  };
   return { type: 'accepted', order };
 }
 

@@ -32,6 +32,8 @@ export interface ApiResponse {
   readonly timing?: string | undefined;
   /** From the start of the request to the end of the response, without a wait for a shared connection. */
   readonly tookMs?: number;
+  /** Only of a repeated order: how long its earlier requests waited for the bank. */
+  readonly bankMs?: number;
   /** The headers and the undecoded body. Only own connections have them. */
   readonly raw?: ParsedResponse | undefined;
 }

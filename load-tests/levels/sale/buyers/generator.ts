@@ -414,7 +414,7 @@ export class Generator {
       partitions,
       api: parseApiName(order.timing),
       stepsMs: Object.assign(
-        parseSteps(order.timing, order.requestMs),
+        parseSteps(order.timing, order.requestMs, order.bankMs),
         waitedMs === undefined ? {} : { generator: Math.round(waitedMs * 10) / 10 },
       ),
     };

@@ -190,7 +190,7 @@ export class Crowd {
       return response;
     };
     const last = await retryTransient(send, async (ms) => !hasGivenUp && pause(ms));
-    const result = interpretResponse(request, last, clock.monotonic());
+    const result = interpretResponse(request, bank.withBankTime(last), clock.monotonic());
     const outcome = outcomeOf(result);
     const tookMs = clock.monotonic() - sentAt;
     onOrder(result, tookMs);

@@ -31,9 +31,9 @@ export type Way = Readonly<Record<Span, number>> & { readonly order: OrderTimes;
 /**
  * Reads the header `Server-Timing`. Storing the response is the second visit to the seat lock. The part of `requestMs`
  * that the API has not measured was spent before it saw the request: in the network, in the queue of new connections, or
- * behind other work of its process. That also includes the way back.
+ * behind other work of its process. That also includes the way back. `bankMs` is the payment's time in earlier requests.
  */
-export function parseSteps(header = '', requestMs?: number): NonNullable<OrderTimes['stepsMs']> {
+export function parseSteps(header = '', requestMs?: number, bankMs?: number): NonNullable<OrderTimes['stepsMs']> {
   const steps: Record<string, number> = {};
   let totalMs: number | undefined;
   for (const [, name = '', ms] of header.matchAll(/\b(gate|lock|store|payment|publish|total);dur=(\d+(?:\.\d+)?)/g)) {
@@ -43,6 +43,7 @@ export function parseSteps(header = '', requestMs?: number): NonNullable<OrderTi
   }
   if (requestMs !== undefined && totalMs !== undefined)
     steps['arrival'] = Math.max(0, Math.round(10 * (requestMs - totalMs - (steps['gate'] ?? 0))) / 10);
+  if (bankMs !== undefined) steps['payment'] = (steps['payment'] ?? 0) + Math.round(bankMs);
   return steps;
 }
 
