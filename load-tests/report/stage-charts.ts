@@ -36,9 +36,7 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
     }),
   ]);
   const header = ['Where the time went', ...columns.map(({ title }) => title)];
-  return stages.length === 0
-    ? []
-    : [header, ...rows, ['until confirmed', ...columns.map(({ total }) => total.padStart(7))]];
+  return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
 }
 
 export function stageSection(stages: readonly OrderStage[], title = 'Where the time went', guide = GUIDE): Markup {

@@ -203,7 +203,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   ],
   [{ publish: 100 }, { brokers: undefined }, 'brokers', /Set BROKERS[^`]*$/],
   [{}, brokers({ slowResponseMs: 300, timesBehindAlone: 18 }), 'none', /^Nothing/],
-  [{ partitionMs: 300 }, { acks: '1', brokers: undefined }, 'slow-partition', /leads partition 3,/],
+  [{ partitionMs: 300 }, { acks: '1', brokers: undefined }, 'slow-partition', /leader of partition 3:/],
   [{ publish: 100 }, failing('OVERLOADED'), 'cpu', /^[^`]*$/],
   [{ ...slow, workers: 1, noiseMs: 100 }, failing('OVERLOADED'), 'cpu', /^[^`]*$/],
   [{ apiMs: 400 }, {}, 'slow-api', /one of the 2 booking APIs \(b\)/],
@@ -250,7 +250,12 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     /^(?!.*workers).*Set BROKERS/,
   ],
   [{}, { absentBrokers: [1] }, 'none', /^The other brokers took over the work of broker 1/],
-  [{ retryMs: 700 }, {}, 'none', /few orders were slow, because the payment provider took 700 ms/],
+  [
+    { retryMs: 700 },
+    {},
+    'none',
+    /few orders were slow, because the payment, with any retries at the provider, took 700 ms/,
+  ],
   [{}, failing('PAYMENT_UNDECIDED'), 'failure', /payment provider, which left payments undecided/],
   [{ workerMs: 900, partitions: 8 }, { owners: undefined }, 'slow-worker', /reads partitions 3 and 7/],
 ])('L8 L19 L24 a sale with %j and %j has the causes: %s', (model, signs, causes, text) => {

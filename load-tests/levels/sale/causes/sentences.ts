@@ -95,7 +95,7 @@ function stageCause({ sale, waitsForFollowers }: Facts, stageTime: StageTime): C
       return causeOf(
         'provider',
         'provider',
-        `the payment provider, which took ${time}`,
+        `the payment provider: the payment, with any retries, took ${time}`,
         'No setting of the shop shortens that, and more workers or partitions do not help.',
       );
     case 'lock':
@@ -141,7 +141,7 @@ function workersOrDatabase({ sale, workers }: Facts): Pick<Cause, 'type' | 'text
   if (workers.waitForDatabase)
     return {
       type: 'database',
-      text: `the database, in which the workers spent ${formatPercent(workers.databaseShare)} of their time`,
+      text: `the database, in which the workers spent ${formatPercent(workers.databaseShare)} of their busy time`,
     };
   return {
     type: 'worker',
@@ -247,12 +247,13 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
       `${numbered('broker', slow.names)} of ${slow.groupSize}, which gets new records later than the others, so the brokers took ${timeText(services.publish.time)}`,
       `Check its disk and its network. ${REPAIR_BROKER}`,
     ),
-  'slow-partitions': ({ members: { partitions: slow } }) =>
+  'slow-partitions': ({ sale, members: { partitions: slow } }) =>
     causeOf(
       'slow',
       'slow-partition',
-      `the broker that leads ${numbered('partition', slow.names)}, whose slowest ${Math.round(100 * MEMBER.slowShare)} % of acknowledgements took an average of ${against(slow)}`,
-      '`seatlog topics describe reservation-events` shows which one that is.',
+      `the leader of ${numbered('partition', slow.names)}: there, the slowest ${Math.round(100 * MEMBER.slowShare)} % of the acknowledgements took an average of ${formatMs(slow.value)}, against ${formatMs(slow.othersValue)} in the other partitions`,
+      // A temporary shop is gone when its report is read.
+      sale.hasFlags ? undefined : '`seatlog topics describe reservation-events` shows which broker that is.',
     ),
   'slow-api': ({ members: { apis: slow } }) =>
     causeOf(
@@ -383,7 +384,7 @@ export const describeFinding = (finding: Finding, facts: Facts): Cause => SENTEN
 function outlierText({ lock, payment, publish }: Facts['services'], isWithoutLog = false): string {
   const named = [
     ['Redis', lock],
-    ['the payment provider', payment],
+    ['the payment, with any retries at the provider,', payment],
     [isWithoutLog ? 'the database' : 'the brokers', publish],
   ] as const;
   const [name, service] = named.find(([, { time }]) => time.ms >= NOTABLE_MS && isDominant(time)) ?? [];
