@@ -23,3 +23,15 @@ it('L19 finds the decided orders among 2,000 with a few requests, although the f
   expect(['1198', '1200', '199', '201'].map((id) => watcher.decisions.has(id))).toEqual([true, false, true, false]);
   expect(['1198', '1200'].map((id) => watcher.seen.get(id)?.status)).toEqual(['CONFIRMED', undefined]);
 });
+
+it('L19 sees a decision although its first two requests get no response', async () => {
+  let requests = 0;
+  const confirmed = { status: 200, body: { status: 'CONFIRMED', seats: [{ seatId: 'a', status: 'CONFIRMED' }] } };
+  using watcher = new OrderWatcher({
+    status: () => new Promise((resolve) => (requests += 1) > 2 && resolve(confirmed)),
+  });
+  const order = { orderId: 'a', statusUrl: 'a', userId: 'a', idempotencyKey: 'a', orderedAt: 0, acceptedAt: 0 };
+  watcher.add({ ...order, seatIds: ['a'], partitions: [0] });
+  await expect.poll(() => watcher.backlog, { timeout: 60_000 }).toBe(0);
+  expect(requests).toBe(3);
+});

@@ -5,10 +5,11 @@
  * so have all earlier seats of its partition. A binary search per partition finds that point with a few requests. The
  * times are upper bounds, and later than the decisions by at most one round of these searches.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusEntry } from '@seatlog/audit';
 import { eventIdOf } from '@seatlog/booking';
 import { systemSleep } from '@seatlog/runtime';
-import { type BookingApi, isTerminal } from '@seatlog/shop-client';
+import { type ApiResponse, type BookingApi, isTerminal, type NoResponse } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Decision, Decisions } from '../outcomes/confirmations.ts';
 import type { AcceptedOrder } from '../buyers/generator.ts';
@@ -17,6 +18,8 @@ import type { DecisionSource } from './decision-source.ts';
 /** In requests per second. The `rough` rate is for a caller that later gets the exact times from the database. */
 const MAX_RATES = { exact: 100, rough: 15 };
 const PAUSE = { minMs: 25, maxMs: 500, shareOfSilence: 0.1 };
+/** A request to an API on a lost machine hangs until its timeout, and every order would seem to wait that long. */
+const REPEAT = { afterMs: 500, maxRequests: 6 };
 
 interface Seat {
   readonly seatId: string;
@@ -103,9 +106,8 @@ export class OrderWatcher implements DecisionSource, Disposable {
 
   /** Returns null if the shop does not say. */
   async #isDecided({ seatId, order }: Seat): Promise<boolean | null> {
-    this.#requests += 1;
     const { orderId, statusUrl, userId, idempotencyKey, acceptedAt } = order;
-    const response = await this.#api.status(statusUrl);
+    const response = await this.#statusOf(statusUrl);
     const { status = '', seats } = response.body as { status?: string; seats?: { seatId: string; status: string }[] };
     if (response.status !== 200 || !Array.isArray(seats)) return null;
     if (isTerminal(status) && !this.seen.has(orderId))
@@ -120,6 +122,19 @@ export class OrderWatcher implements DecisionSource, Disposable {
         acceptedAt,
       });
     return seats.some((seat) => seat.seatId === seatId && seat.status !== 'PENDING');
+  }
+
+  /** Repeats a request that is slow, and returns the first response. */
+  async #statusOf(statusUrl: string): Promise<ApiResponse | NoResponse> {
+    const requests: Promise<ApiResponse | NoResponse>[] = [];
+    while (requests.length < REPEAT.maxRequests) {
+      this.#requests += 1;
+      requests.push(this.#api.status(statusUrl));
+      const response = await Promise.race([...requests, sleep(REPEAT.afterMs, null, { ref: false })]);
+      if (response !== null) return response;
+      if (this.#stopping.signal.aborted) break;
+    }
+    return Promise.race(requests);
   }
 
   #pass({ order }: Seat): void {
