@@ -76,6 +76,18 @@ it.for(['POSTGRES_PASSWORD', 'TOKEN_SECRET', 'all keys'])('does not replace %s b
   expect(Object.keys(objects['secrets/ticketing']?.data ?? {})).toHaveLength(7);
 });
 
+it('completes a secret that an operator has made with only the password, even if PostgreSQL has started', async () => {
+  const { api, objects } = cluster({
+    'secrets/ticketing': { data: { POSTGRES_PASSWORD: btoa('mine') } },
+    'pods/postgres-0': { status: { phase: 'Running' } },
+  });
+  await ensureTrialSecret(api);
+  expect(objects['secrets/ticketing']?.data).toMatchObject({
+    POSTGRES_PASSWORD: btoa('mine'),
+    TOKEN_SECRET: expect.any(String),
+  });
+});
+
 it('does not replace the secret of a running database whose claim has no annotation', async () => {
   const { api } = cluster({ [CLAIM]: { metadata: {} }, 'pods/postgres-0': { status: { phase: 'Running' } } });
   await expect(ensureTrialSecret(api)).rejects.toThrow('the database exists');
