@@ -23,6 +23,14 @@ it('doctor fails for a lost database, and warns of a rebuilt one until it is res
   await migrate(databaseUrl);
   expect(await doctor()).toMatchObject({ code: 0, stdout: saying('!') });
 
+  // A demo skips the records of earlier sales.
+  await query(
+    databaseUrl,
+    "INSERT INTO log_positions (consumer, partition, next_offset) VALUES ('reservations', 0, 1)",
+  );
+  expect(await doctor()).toMatchObject(silent);
+  await query(databaseUrl, 'DELETE FROM log_positions');
+
   await query(databaseUrl, "UPDATE schema_migrations SET applied_at = now() - interval '1 day'");
   expect(await doctor()).toMatchObject(silent);
 });

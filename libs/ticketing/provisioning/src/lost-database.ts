@@ -41,8 +41,8 @@ export async function findLostDatabase(
 }
 
 /**
- * `hasOnlyOwnOrders`: the database has orders, and has never replayed the log. Older timestamps in the log then come from
- * a wrong clock or a foreign record.
+ * `hasOnlyOwnOrders`: the database has got past records without ever replaying the log. Older timestamps in the log then
+ * come from a wrong clock, a foreign record, or an earlier sale that a demo has skipped.
  */
 async function readOrigin(database: BookingDatabase): Promise<{ createdAt: Date | null; hasOnlyOwnOrders: boolean }> {
   const empty = { createdAt: null, hasOnlyOwnOrders: false };
@@ -50,7 +50,8 @@ async function readOrigin(database: BookingDatabase): Promise<{ createdAt: Date 
   if (tables.rows.length === 0) return empty;
   const { rows } = await sql<{ createdAt: Date; hasOnlyOwnOrders: boolean }>`
     SELECT (SELECT min(applied_at) FROM schema_migrations) AS "createdAt",
-      EXISTS (SELECT FROM orders) AND cardinality(replays) + cardinality(pending) = 0 AS "hasOnlyOwnOrders"
+      (EXISTS (SELECT FROM orders) OR EXISTS (SELECT FROM log_positions WHERE consumer = 'reservations' AND next_offset > 0))
+        AND cardinality(replays) + cardinality(pending) = 0 AS "hasOnlyOwnOrders"
     FROM recovery`.execute(database);
   return rows[0] ?? empty;
 }
