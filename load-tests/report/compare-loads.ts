@@ -44,7 +44,6 @@ const OF_THE_BUYERS = new Set([
   'crowd',
   'patience',
   'fault',
-  'seats',
   'hall',
   'seating plan',
   'free seats',

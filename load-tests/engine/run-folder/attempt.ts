@@ -74,7 +74,7 @@ export interface ShopSettings {
 /** The seats of a sale, on all its dates together. */
 export interface Hall {
   readonly seats: number;
-  /** When the sale began. */
+  /** The seats that the test could sell when it began. */
   readonly freeSeats: number;
   /** Of the names of the seats. Two events with the same seating plan have the same one. */
   readonly checksum: string;

@@ -246,7 +246,6 @@ export class TargetTrial implements Trial {
     const { shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
     const { profile, seats, rate, seconds } = this.#settings;
     const { free, taken, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
-    this.#hall = hallOf([...free, ...taken], free.length);
     if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
     if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
       throw new Error(
@@ -254,6 +253,7 @@ export class TargetTrial implements Trial {
       );
     const { seats: wanted, choice, queues, shops } = profiles[profile];
     const onSale = free.slice(0, seats || wanted);
+    this.#hall = hallOf([...free, ...taken], onSale.length);
     // By the id, because shards may see different seats as free. Buyers who should compete get the same seats.
     const isOwn = (seatId: string): boolean => crc32(seatId) % shard.count === shard.index - 1;
     const seatIds = onSale.length === 1 || choice === 'zipf' ? onSale : onSale.filter(isOwn);
