@@ -133,12 +133,13 @@ export function isOpen(challenge: Challenge | null): challenge is OpenChallenge 
  * A slow bank has no code of its own, because clients of earlier releases must retry with the same key, as they do after
  * `RESERVATION_UNKNOWN`. `isLate`: the provider has not responded in time, so the buyer may have authenticated already.
  */
-export function challengeProblem(challenge: OpenChallenge, isLate: boolean): BookingProblem {
+export function challengeProblem(challenge: OpenChallenge, isLate: boolean, isSearching: boolean): BookingProblem {
   const { orderId, challengeUrl } = challenge;
   const members = {
     orderId,
     expiresAt: new Date(challenge.expiresAt).toISOString(),
     ...(isLate && { reason: PROCESSING }),
+    ...(isSearching && { searching: true }),
   };
   if (challengeUrl !== undefined) {
     return new BookingProblem('PAYMENT_ACTION_REQUIRED', undefined, { members: { ...members, challengeUrl } });

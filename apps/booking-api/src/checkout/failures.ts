@@ -118,7 +118,7 @@ export class CheckoutFailures {
     }
     if (leftMs <= 0) return this.#keep(order, 'withdraw');
     await this.seatLock.awaitBuyer(order.attempt, leftMs + CHALLENGE_MARGIN_MS);
-    return challengeProblem(challenge, action === null);
+    return challengeProblem(challenge, action === null, this.provider.isSearching(order.attempt.token));
   }
 
   async #undo(order: LockedOrder, problem: BookingProblem, reference: string | undefined): Promise<BookingProblem> {

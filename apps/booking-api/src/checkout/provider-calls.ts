@@ -7,6 +7,7 @@ import {
   providerFor,
   RateLimitedError,
   StillProcessingError,
+  StoredServerError,
 } from '@seatlog/payments';
 import { errorMessage, peerTimers } from '@seatlog/runtime';
 import type { Logger } from '@seatlog/service';
@@ -28,7 +29,7 @@ type Attempted = Pick<PaymentRequest, 'attemptId' | 'orderId' | 'isTestEvent'>;
 interface RunningAuthorization {
   readonly result: Promise<Authorization>;
   readonly stopping: AbortController;
-  readonly state: { isLate: boolean; isCancelled: boolean };
+  readonly state: { isLate: boolean; isCancelled: boolean; isSearching: boolean };
 }
 
 /**
@@ -70,6 +71,11 @@ export class ProviderCalls implements OnApplicationShutdown {
     return result ?? { type: 'processing' };
   }
 
+  /** Whether this process searches for the payment of an attempt, because the provider has stored a server error for it. */
+  isSearching(attemptId: string): boolean {
+    return this.#running.get(attemptId)?.state.isSearching === true;
+  }
+
   /** Without a reference, and if this fails, the reconciliation cancels the payment later, because it belongs to no order. */
   async cancel(attempt: Attempted, reference?: string): Promise<void> {
     const running = this.#running.get(attempt.attemptId);
@@ -83,7 +89,7 @@ export class ProviderCalls implements OnApplicationShutdown {
 
   #start(request: PaymentRequest, earlier: EarlierRequests | null): RunningAuthorization {
     const { attemptId, orderId, isTestEvent } = request;
-    const state = { isLate: false, isCancelled: false };
+    const state = { isLate: false, isCancelled: false, isSearching: false };
     const stopping = new AbortController();
     const responded = <Result>(result: Result): Result => {
       if (this.#failing.size > 0) this.#failing.clear();
@@ -101,6 +107,7 @@ export class ProviderCalls implements OnApplicationShutdown {
       isPromised: () => state.isLate,
       isCancelled: () => state.isCancelled,
       onError: (error) => {
+        if (error instanceof StoredServerError) state.isSearching = true;
         if (error instanceof RateLimitedError || error instanceof StillProcessingError) return responded(undefined);
         if (this.#failing.has(attemptId)) return;
         this.#failing.add(attemptId);

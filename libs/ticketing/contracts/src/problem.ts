@@ -28,6 +28,10 @@ export const problemSchema = z
       description:
         '`PAYMENT_DECLINED`: the reason of the payment provider. Otherwise `payment_processing` while the provider has not responded',
     }),
+    searching: z.literal(true).optional().meta({
+      description:
+        'With `payment_processing`: the provider had a server error, and the search for the payment can take a minute or more',
+    }),
     orderId: z.uuid().optional().meta({ description: '`RESERVATION_UNKNOWN` and `PAYMENT_ACTION_REQUIRED`' }),
     challengeUrl: z.string().optional().meta({ description: '`PAYMENT_ACTION_REQUIRED`: the page of the bank' }),
     expiresAt: z.iso.datetime().optional().meta({ description: 'When the order stops waiting for its payment' }),

@@ -1,7 +1,7 @@
 /** Client of the booking API. Returns network errors as `NoResponse` instead of throwing, and retries no failure. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { BankWait, type BankTimes, MAX_BANK_WAIT_MS } from './bank-wait.ts';
+import { BankWait, MAX_BANK_WAIT_MS } from './bank-wait.ts';
 import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
 import { Destination, OwnConnections } from './own-connections.ts';
@@ -44,7 +44,7 @@ export interface BookingApiOptions {
   readonly keepAlive?: boolean;
   /** Lifts the limits per address, which all buyers of one machine would share. */
   readonly operatorSecret?: string | undefined;
-  /** After this time, a buyer may give up on a payment that the bank has not decided. See `BankWait`. */
+  /** After this time, a buyer gives up on a payment that the shop must search for. See `BankWait`. */
   readonly bankPatienceMs?: number | undefined;
   readonly onResponse?: ((response: ApiResponse | NoResponse) => void) | undefined;
 }
@@ -54,7 +54,7 @@ interface Shop {
   readonly destination: Destination;
   /** Ids of the events that have refused an order without a name and an address. */
   readonly requireContact: Set<string>;
-  readonly bank: BankTimes;
+  readonly bankPatienceMs: number | undefined;
 }
 
 export class BookingApi {
@@ -66,7 +66,7 @@ export class BookingApi {
   constructor(url: string | Shop, connections: number | Transport, options: BookingApiOptions = {}) {
     this.#shop =
       typeof url === 'string'
-        ? { destination: new Destination(url), requireContact: new Set(), bank: { patienceMs: options.bankPatienceMs } }
+        ? { destination: new Destination(url), requireContact: new Set(), bankPatienceMs: options.bankPatienceMs }
         : url;
     this.#client =
       typeof connections === 'number'
@@ -115,7 +115,7 @@ export class BookingApi {
 
   /** Call it before the first request of an order. */
   waitForBank(): BankWait {
-    return new BankWait(this.#shop.bank);
+    return new BankWait(this.#shop.bankPatienceMs);
   }
 
   /** Like `reserve`, but waits for a slow bank, as the shop's page does. If the buyer gives up, the bank is still working. */

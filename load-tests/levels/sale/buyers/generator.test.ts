@@ -38,7 +38,7 @@ async function scriptedApi(replies: readonly Reply[]) {
       const isRefusal = typeof reply === 'object';
       const respond = (): void => {
         response.writeHead(isRefusal ? reply.status : 202, { 'content-type': 'application/json' });
-        response.end(JSON.stringify(isRefusal ? { code: reply.code, reason: reply.reason } : accepted));
+        response.end(JSON.stringify(isRefusal ? reply : accepted));
       };
       if (reply === 'accept later') held.push(respond);
       else respond();
@@ -109,7 +109,7 @@ describe('the generator', () => {
   });
 
   it('counts a buyer who gives up on an undecided payment as failed because of the provider', async () => {
-    const working = { status: 503, code: 'RESERVATION_UNKNOWN', reason: 'payment_processing' };
+    const working = { status: 503, code: 'RESERVATION_UNKNOWN', reason: 'payment_processing', searching: true };
     const { url } = await scriptedApi(['accept', working]);
     const { clock, run } = await startGenerator(url, { rate: 2, patience: 1 });
     clock.advance(1000);

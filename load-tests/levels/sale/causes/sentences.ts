@@ -214,7 +214,7 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
           'provider',
           'failure',
           'the payment provider, which left payments undecided',
-          'After a server error or a timeout of the provider, the shop keeps the seats and goes on asking for the outcome, so that nobody pays twice.',
+          'While the provider is slow, or after its server error, the shop keeps the seats and goes on asking for the outcome, so that nobody pays twice.',
         )
       : causeOf('provider', 'failure', 'the payment provider, which failed'),
   ports: () =>
