@@ -10,10 +10,18 @@ import { CommandError } from '@seatlog/runtime';
 import { repository } from '../repository/compose-file.ts';
 
 const WAIT = '--timeout=10m';
-const LOAD = ['load', '--event=midsummer-open-air', '--rate=8', '--threshold=failedBuyerShare<=0'];
+const LOAD = ['load', '--event=midsummer-open-air', '--rate=8', '--json'];
+/** Above this share of buyers who never started, the shop was not under load. */
+const MAX_UNSENT_SHARE = 0.02;
 /** Longer than an upgrade on two cores. */
 const LOAD_SECONDS = 150;
 const MIGRATION = '9999-deployment-check.sql';
+
+interface LoadReport {
+  readonly headline: string;
+  readonly counts: { readonly offered: number; readonly dropped: number };
+  readonly figures: { readonly failedBuyers: number };
+}
 
 type Timed = (description: string, action: () => Promise<unknown>) => Promise<void>;
 
@@ -68,6 +76,19 @@ class Trial {
     return this.kubectl('exec', 'deployment/seatlog', '--', ...command);
   }
 
+  /**
+   * Throws if the shop fails a buyer. While all new pods start on two cores, the generator's own pod may not run for a
+   * second. It then leaves out the buyers of that moment, which says nothing about the shop.
+   */
+  async sell(seconds: number): Promise<void> {
+    const output = await this.run('seatlog', ...LOAD, `--seconds=${seconds}`);
+    const { headline, counts, figures } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as LoadReport;
+    if (figures.failedBuyers !== 0 || counts.dropped > MAX_UNSENT_SHARE * counts.offered)
+      throw new CommandError(headline);
+    if (counts.dropped > 0)
+      process.stderr.write(`! The generator could not start ${counts.dropped} of ${counts.offered} buyers on time.\n`);
+  }
+
   query(statement: string): Promise<string> {
     return this.kubectl('exec', 'postgres-0', '--', 'psql', '--username=seatlog', '-Atc', statement);
   }
@@ -97,7 +118,7 @@ async function upgradeUnderLoad(trial: Trial): Promise<void> {
     await trial.apply(nextRelease());
     await trial.untilRolledOut();
   };
-  await Promise.all([trial.run('seatlog', ...LOAD, `--seconds=${LOAD_SECONDS}`), upgrade()]);
+  await Promise.all([trial.sell(LOAD_SECONDS), upgrade()]);
   match(await trial.query('SELECT name FROM schema_migrations'), /deployment-check/);
   deepStrictEqual(
     await trial.kubectl('get', 'deployment/reservation-worker', '--output=jsonpath={.spec.replicas}'),
@@ -117,7 +138,7 @@ export async function checkKubernetes(
   await trial.kubectl('create', 'namespace', trial.namespace, '--save-config');
   try {
     await timed(`starting the trial in ${trial.namespace}`, () => trial.apply().then(() => trial.untilRolledOut()));
-    await timed('buying seats', () => trial.run('seatlog', ...LOAD, '--seconds=3'));
+    await timed('buying seats', () => trial.sell(3));
     await timed('upgrading the services, the brokers and the schema under load', () => upgradeUnderLoad(trial));
     await timed('auditing', () => trial.run('seatlog', 'audit'));
     return true;
