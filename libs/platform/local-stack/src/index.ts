@@ -46,7 +46,7 @@ export { processStartTime, identityOf, isAlive, type ProcessIdentity } from './p
 export { REDIS_IMAGE } from './redis/redis-container.ts';
 export { supervise, type SupervisedProcess } from './supervise.ts';
 export type { StagehandOrder, StagehandReport } from './stagehand/messages.ts';
-export { adoptExternalCluster, findExternalCluster } from './postgres/external-clusters.ts';
+export { adoptExternalCluster, findExternalCluster, forgetExternalCluster } from './postgres/external-clusters.ts';
 export { clusterOf, endOrphanedServer, hasCluster, hasRunPostgres } from './postgres/postgres-cluster.ts';
 export { returnToOwner } from './postgres/unprivileged-user.ts';
 export { waitForAll } from './wait-for-all.ts';

@@ -17,6 +17,7 @@ import {
   adoptExternalCluster,
   combinedNodes,
   findExternalCluster,
+  forgetExternalCluster,
   freePort,
   layoutDirectory,
   LocalStackError,
@@ -64,6 +65,7 @@ export async function startStack(options: StackOptions): Promise<Stack> {
     if (kept !== undefined)
       report(`the database of an earlier release in ${kept} is outside the data folder, so it stays`);
     await folder.prepare(brokers, fresh);
+    if (fresh) forgetExternalCluster(dataDirectory);
     const { external, restores = false } = options;
     if (external?.databaseUrl === undefined) {
       await adoptExternalCluster(dataDirectory, report);

@@ -5,14 +5,16 @@
  * They are never deleted. A renamed directory and its copies lead to the same cluster, so another one may still need it.
  */
 import { hash } from 'node:crypto';
-import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, lstatSync, realpathSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { formerPathOf } from '../folder-identity.ts';
 import { LocalStackError } from '../local-stack-error.ts';
 import { clusterOf, copyCluster, endOrphanedServer, hasCluster, hasRunPostgres } from './postgres-cluster.ts';
 import { isRoot, NOBODY } from './unprivileged-user.ts';
 
 const DELETE_IT = 'Delete it, unless another data folder needs it.';
+/** Marks a data directory that is finished with its external cluster. That one is outdated, so it must never come back. */
+const OUTDATED_FILE = 'external-database-is-outdated';
 
 export function externalPathOf(dataDirectory: string): string {
   return `/var/tmp/seatlog-postgres-data-${hash('sha256', resolve(clusterOf(dataDirectory))).slice(0, 16)}`;
@@ -20,6 +22,7 @@ export function externalPathOf(dataDirectory: string): string {
 
 /** A new data directory has none, even if a deleted one with the same path has left its cluster behind. */
 export function findExternalCluster(dataDirectory: string): string | undefined {
+  if (existsSync(join(dataDirectory, OUTDATED_FILE))) return undefined;
   const paths = hasCluster(dataDirectory) ? [] : formerPaths(dataDirectory);
   if (hasRunPostgres(dataDirectory)) paths.push(dataDirectory);
   return paths.map(externalPathOf).find((cluster) => {
@@ -27,6 +30,11 @@ export function findExternalCluster(dataDirectory: string): string | undefined {
     const status = lstatSync(cluster, { throwIfNoEntry: false });
     return status?.isDirectory() === true && status.uid === NOBODY.uid;
   });
+}
+
+/** Does nothing unless a cluster is named after this data directory. Under a new name, no later start looks for the old one. */
+export function forgetExternalCluster(dataDirectory: string): void {
+  if (existsSync(externalPathOf(dataDirectory))) writeFileSync(join(dataDirectory, OUTDATED_FILE), '');
 }
 
 /** Returns the path of the data directory at its last start. Returns none for a copy whose original still uses the cluster. */
@@ -45,8 +53,10 @@ function formerPaths(dataDirectory: string): string[] {
 export async function adoptExternalCluster(dataDirectory: string, report: (detail: string) => void): Promise<void> {
   const external = findExternalCluster(dataDirectory);
   if (external === undefined) return;
-  if (hasCluster(dataDirectory))
+  if (hasCluster(dataDirectory)) {
+    forgetExternalCluster(dataDirectory);
     return report(`an earlier release has left a second database in ${external}, which is not used. ${DELETE_IT}`);
+  }
   if (!isRoot()) {
     throw new LocalStackError(
       'DATABASE_MISSING',
@@ -59,5 +69,6 @@ export async function adoptExternalCluster(dataDirectory: string, report: (detai
   report(`copying the database from ${external} into the data folder`);
   await endOrphanedServer(external);
   copyCluster(external, clusterOf(dataDirectory));
+  forgetExternalCluster(dataDirectory);
   report(`${external} is no longer used. ${DELETE_IT}`);
 }

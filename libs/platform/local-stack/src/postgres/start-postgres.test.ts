@@ -226,6 +226,13 @@ describe('a database that release 0.11.0 keeps in /var/tmp', { tags: 'root' }, (
     expect(await visit(dataDirectory)).toBe(3);
   });
 
+  it('does not come back when the database that was copied from it is lost', async () => {
+    const { dataDirectory } = await folderOfRelease();
+    await adoptAndVisit(dataDirectory);
+    rmSync(join(dataDirectory, 'postgres'), { recursive: true });
+    expect(findExternalCluster(dataDirectory)).toBeUndefined();
+  });
+
   it('is found after a rename, even if a new data directory has used the former path', async () => {
     const { dataDirectory } = await folderOfRelease();
     renameSync(dataDirectory, `${dataDirectory}-renamed`);
