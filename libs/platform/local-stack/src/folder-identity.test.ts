@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { markFolder, refuseLinksOfCopy } from './folder-identity.ts';
@@ -39,6 +39,19 @@ describe('a copy of a folder that is in use', () => {
       expect(runningProcess(copy, 'sleeper')).toBeUndefined();
       expect(await endOrphans(copy)).toEqual([]);
       expect(await endOrphans(renamed)).toEqual(['sleeper']);
+    },
+  );
+
+  it.runIf(process.platform === 'linux')(
+    'ends its processes if the original is gone, as after a move to another disk',
+    async () => {
+      const original = join(folderOfTest(), 'data');
+      mkdirSync(original);
+      const child = await startSleeper(original);
+      onTestFinished(() => void child.stop());
+      const moved = copyOf(original);
+      rmSync(original, { recursive: true });
+      expect(await endOrphans(moved)).toEqual(['sleeper']);
     },
   );
 });

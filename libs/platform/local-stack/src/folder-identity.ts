@@ -2,7 +2,7 @@
  * Tells a folder from its copies, which have files that name the processes and the paths of the original. A path cannot do
  * that, because a folder can be renamed or reached through a link, and a copy can take its name. Its inode can.
  */
-import { existsSync, globSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { LocalStackError } from './local-stack-error.ts';
 
@@ -22,6 +22,15 @@ export function folderIdOf(folder: string): string | undefined {
 export function worksIn(pid: number, folders: readonly string[]): boolean | undefined {
   const id = folderIdOf(`/proc/${pid}/cwd`);
   return id === undefined ? undefined : folders.some((folder) => folderIdOf(folder) === id);
+}
+
+/** Returns whether the working directory of a process has been deleted, as when its folder was moved to another disk. */
+export function hasLostItsFolder(pid: number): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/cwd`).endsWith(' (deleted)');
+  } catch {
+    return false;
+  }
 }
 
 const inodeOf = (folder: string): string => `${statSync(folder, { bigint: true }).ino}\n`;
@@ -60,7 +69,7 @@ export function refuseLinksOfCopy(dataDirectory: string): void {
     if (!isCopy && targetOf(join(former, link.slice(root.length))) !== target) continue;
     throw new LocalStackError(
       'FOLDER_NOT_OURS',
-      `${dataDirectory} is a copy, but ${link} is a link to the original's ${target}, so nothing was started`,
+      `${dataDirectory} is a copy or comes from another disk, and ${link} is a link to the original's ${target}, so nothing was started`,
       {
         hint:
           'Copy the original with `cp -aL`, which follows links. If the folder was moved and has no original, ' +

@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { folderIdOf, worksIn } from './folder-identity.ts';
+import { folderIdOf, hasLostItsFolder, worksIn } from './folder-identity.ts';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 import { endProcess } from './end-process.ts';
 
@@ -95,7 +95,10 @@ export async function endOrphans(dataDirectory: string, only?: string): Promise<
         const path = join(folderOf(dataDirectory), file);
         const record = readRecord(path);
         const name = basename(file, '.json');
-        const wasRunning = record !== undefined && isAlive(record) && belongsTo(dataDirectory, name, record);
+        const wasRunning =
+          record !== undefined &&
+          isAlive(record) &&
+          (belongsTo(dataDirectory, name, record) || hasLostItsFolder(record.pid));
         if (wasRunning) await endProcess(record, record.stopSignal);
         rmSync(path, { force: true });
         return wasRunning ? [name] : [];
