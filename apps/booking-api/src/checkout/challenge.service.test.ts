@@ -69,7 +69,7 @@ async function checksAt(...seconds: number[]): Promise<number[]> {
 }
 
 it.each(['url', undefined])('P7, P17: checks at doubling intervals, and at the deadline: %s', async (challengeUrl) => {
-  placeOrder.mockRejectedValue(challengeProblem({ ...challenge, challengeUrl }, challengeUrl === undefined));
+  placeOrder.mockRejectedValue(challengeProblem({ ...challenge, challengeUrl }, challengeUrl === undefined, false));
   expect(await checksAt(14, 15, 29, 30, 59, 60, 400, 599, 600)).toEqual([15, 30, 60, 400, 600]);
 });
 

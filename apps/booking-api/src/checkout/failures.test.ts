@@ -73,6 +73,7 @@ function checkoutOf(name: keyof typeof orders, redis = async () => true) {
   } as never);
   const provider = {
     authorize: vi.fn(),
+    isSearching: () => false,
     cancel: async (attempt: object, reference?: string) => record('cancel', ...Object.values(attempt), reference),
   };
   const limits = { checkCard: vi.fn(async (): Promise<unknown> => (record('limit'), null)) };

@@ -255,7 +255,7 @@ it('P17: ends an order whose stored server error has left no payment, and accept
   authorize.mockRejectedValueOnce(new StoredServerError('The request failed.'));
   await reserve(first.app, request);
   await until(() => find.mock.calls.length > 0);
-  await until(async () => (await reserve(first.app, request)).body.searching === true);
+  await until(async () => (await reserve(first.app, request)).body['searching'] === true);
   const now = performance.now.bind(performance);
   vi.spyOn(performance, 'now').mockImplementation(() => now() + 90_000);
   await until(async () => (await seatState())?.state === 'FREE');

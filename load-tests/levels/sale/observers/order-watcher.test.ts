@@ -26,7 +26,8 @@ it('L19 finds the decided orders among 2,000 with a few requests, although the f
 
 it('L19 sees a decision although its first two requests get no response', async () => {
   let requests = 0;
-  const confirmed = { status: 200, body: { status: 'CONFIRMED', seats: [{ seatId: 'a', status: 'CONFIRMED' }] } };
+  const body = { status: 'CONFIRMED', seats: [{ seatId: 'a', status: 'CONFIRMED' }] };
+  const confirmed = { status: 200, body, retryAfterMs: null };
   using watcher = new OrderWatcher({
     status: () => new Promise((resolve) => (requests += 1) > 2 && resolve(confirmed)),
   });

@@ -4,15 +4,15 @@ import { refuseStaleEnds } from './stale-leader.ts';
 const log = { topicId: 'id', partitions: [{ partition: 0, start: 0, end: 5, committed: 5 }] };
 
 /** `ends` has the end of each broker's log. A follower reports none, and `silent` does not respond. */
-function compare(ends, position = {}) {
+function compare(ends: readonly (number | string)[], position = {}) {
   const admin = {
     describeTopics: async () => [{ partitions: [{ partition: 0, isr: [0, 1, 2] }] }],
-    async listLogEndOffsets(id) {
+    async listLogEndOffsets(id: number) {
       if (ends[id] === 'silent') throw new Error('timed out');
       return ends[id] === 'follower' ? [] : [{ topic: 't', partition: 0, offset: ends[id] }];
     },
   };
-  return refuseStaleEnds(admin, 't', [{ partition: 0, topicId: 'id', offset: 9, ...position }], log);
+  return refuseStaleEnds(admin as never, 't', [{ partition: 0, topicId: 'id', offset: 9, ...position }], log);
 }
 
 it.each([
