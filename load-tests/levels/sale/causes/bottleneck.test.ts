@@ -282,3 +282,10 @@ it.each([
 ])('with %d of the machine and %d of a core for the API, the CPU is full: %s', (machineShare, cores, isFull) => {
   expect(judge({}, { machineShare, peakCores: new Map([['booking-api', cores]]) }).wasCpuFull).toBe(isFull);
 });
+
+it('counts the wait for the brokers as time in the partition, and a stalled database as time of the worker', () => {
+  const workerMs = (signs: Partial<MeasuredSale>) =>
+    judge(stalled, signs).stages.find(({ id }) => id === 'worker')?.slowMs;
+  expect(workerMs(outage('failover', { to: 5000 }))).toBeLessThan(100);
+  expect(workerMs({})).toBeGreaterThan(1000);
+});

@@ -2,6 +2,7 @@
 import type { OrderStage } from '@seatlog/contracts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
+import { overlap } from './broker-outages.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 import { type Band, BANDS } from './thresholds.ts';
 import type { Batch } from './worker-batches.ts';
@@ -50,7 +51,15 @@ export function parseSteps(header = '', requestMs?: number, bankMs?: number): No
 /** Returns the name that an API gives itself in the header `Server-Timing`. */
 export const parseApiName = (header = ''): string | undefined => /\bapi;desc="?([\w.:@-]{1,80})/.exec(header)?.[1];
 
-export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, workers: readonly Batch[][]): Way[] {
+/** During an outage of the brokers, an accepted order stays in its partition although its worker is idle. */
+function outageEndFor({ decisions, outages = [] }: MeasuredSale, { orderId, acceptedAt }: OrderTimes): number {
+  const decision = decisions.get(orderId);
+  const wait = { from: acceptedAt, to: decision?.rowAt ?? decision?.at ?? acceptedAt };
+  return Math.max(0, ...outages.filter((outage) => overlap(outage, wait)).map(({ to }) => Math.min(to, wait.to)));
+}
+
+export function waysOf(sale: MeasuredSale, workers: readonly Batch[][]): Way[] {
+  const { orders, decisions, observedUntil } = sale;
   const readAt = new Map<OrderTimes, number>();
   for (const { seats, from, isDecided } of workers.flat())
     for (const { order } of seats) readAt.set(order, Math.max(readAt.get(order) ?? 0, isDecided ? from : Infinity));
@@ -62,7 +71,8 @@ export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, worke
     const decidedAt = decisions.get(order.orderId)?.at;
     // A fast worker can store an order before its buyer has the response.
     const wait = Math.max(0, (decidedAt ?? observedUntil) - acceptedAt);
-    const partition = Math.min(wait, Math.max(0, (readAt.get(order) ?? 0) - acceptedAt));
+    const leftPartitionAt = Math.max(readAt.get(order) ?? 0, outageEndFor(sale, order));
+    const partition = Math.min(wait, Math.max(0, leftPartitionAt - acceptedAt));
     const totals = {
       outside: arrival + unknown,
       response: known + unknown,
