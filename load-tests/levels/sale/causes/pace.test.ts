@@ -101,9 +101,10 @@ it('names the provider if a busy API still sells nearly all that the provider al
 
 it('does not let a few undecided payments set the pace', () => {
   const failed: Bottleneck = { type: 'provider', cause: 'failure', text: '' };
-  const setBy = (orderP50Ms: number) =>
-    paceOf(failed, {}, sale([[10, null, 0, 600]], { stepsMs: { order: 8000 * FANS }, figures: { orderP50Ms } })).setBy;
-  expect([setBy(20), setBy(8000)]).toEqual(['fans', 'provider']);
+  const pace = (orderP50Ms: number) =>
+    paceOf(failed, {}, sale([[10, null, 0, 600]], { stepsMs: { order: 8000 * FANS }, figures: { orderP50Ms } }));
+  expect([pace(20).setBy, pace(8000).setBy]).toEqual(['fans', 'provider']);
+  expect(pace(20).text).toMatch(/Apart from the failed payments, the average fan .* waited 20 ms/);
 });
 
 it('names the brokers if fans seem to wait for the workers during their outage', () => {

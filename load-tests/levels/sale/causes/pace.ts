@@ -30,6 +30,8 @@ const USES_OF = {
 
 type Part = keyof typeof USES_OF;
 type QueueUse = (typeof USES_OF.queue)[number];
+/** `subject` names the fan whom the times describe. */
+type JudgedTime = FanTime & { readonly subject: string };
 type Signs = ShopSigns & { readonly hasFlags?: boolean };
 
 const QUEUE_SENTENCES: Readonly<Record<QueueUse, string>> = {
@@ -74,12 +76,14 @@ export function paceOf(bottleneck: Bottleneck, signs: Signs, fans: MeasuredFans)
 }
 
 /** The few fans whose payments failed can wait longer than all others together, but they do not hold the sale up. */
-function timeOf(fans: MeasuredFans, causes: readonly Cause[]): FanTime {
+function timeOf(fans: MeasuredFans, causes: readonly Cause[]): JudgedTime {
   const provider = causes.find(({ type }) => type === 'provider');
   const time = fanTimeOf(fans, provider ? 'provider' : 'api');
   const typicalMs = fans.figures['orderP50Ms'];
-  if (provider?.cause !== 'failure' || typicalMs === undefined) return time;
-  return { ...time, meanMs: { ...time.meanMs, provider: Math.min(time.meanMs.provider, typicalMs) } };
+  if (provider?.cause !== 'failure' || typicalMs === undefined || typicalMs >= time.meanMs.provider)
+    return { ...time, subject: 'The average fan' };
+  const subject = 'Apart from the failed payments, the average fan';
+  return { ...time, meanMs: { ...time.meanMs, provider: typicalMs }, subject };
 }
 
 const msOf = ({ meanMs }: FanTime, part: Part): number => sum(USES_OF[part].map((use) => meanMs[use]));
@@ -100,12 +104,12 @@ function basketSentences({ basketsMs, saleMs }: FanTime): string[] {
 }
 
 /** For a sale that no part of the shop has held up. */
-function saleSentences(setBy: 'fans' | 'queue', time: FanTime): string[] {
-  const { meanMs } = time;
+function saleSentences(setBy: 'fans' | 'queue', time: JudgedTime): string[] {
+  const { meanMs, subject } = time;
   const waitedMs = sum(Object.values(meanMs)) - msOf(time, 'fans');
   const seats = meanMs.seats + meanMs.baskets;
   const ofSeats = seats < MIN_WAIT_MS ? '' : `, and ${duration(seats)} for seats that other fans had`;
-  const average = `The average fan shopped for ${duration(meanMs.shopping)}, and waited ${duration(waitedMs)} for the shop and its queue${ofSeats}.`;
+  const average = `${subject} shopped for ${duration(meanMs.shopping)}, and waited ${duration(waitedMs)} for the shop and its queue${ofSeats}.`;
   const baskets = basketSentences(time);
   if (baskets.length > 0) return baskets;
   if (setBy === 'fans') {
@@ -117,8 +121,8 @@ function saleSentences(setBy: 'fans' | 'queue', time: FanTime): string[] {
   return [QUEUE_SENTENCES[use], average, ...(RAISED_BY_A_PACE.includes(use) ? [FIND] : [])];
 }
 
-function partSentences(part: 'workers' | 'api' | 'provider', time: FanTime, signs: Signs, isRateLimited: boolean) {
-  const waited = `The average fan waited ${duration(time.meanMs[part])}`;
+function partSentences(part: 'workers' | 'api' | 'provider', time: JudgedTime, signs: Signs, isRateLimited: boolean) {
+  const waited = `${time.subject} waited ${duration(time.meanMs[part])}`;
   const shopped = `and shopped for ${duration(time.meanMs.shopping)}.`;
   if (part === 'workers')
     return [
