@@ -112,7 +112,9 @@ function requestSentence(attempt: Attempt): string {
     .map(({ count, reason }, index) =>
       index === 0 ? `${plural(count, 'request')} failed with ${reason}` : `${formatNumber(count)} with ${reason}`,
     );
-  return `${listOf(counts, 'and')}.${retries}`;
+  const hasUndecided = [main, ...others].some(({ reason }) => reason === 'PAYMENT_UNDECIDED');
+  const undecided = hasUndecided ? ' PAYMENT_UNDECIDED stands for the last request of each buyer who gave up.' : '';
+  return `${listOf(counts, 'and')}.${undecided}${retries}`;
 }
 
 /** A decline is no failure, but it explains why the shop accepted fewer orders than buyers came. */

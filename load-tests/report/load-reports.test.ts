@@ -41,6 +41,11 @@ it.each<[Partial<Attempt>, number, RegExp]>([
   ],
   [{ figures: { failedBuyers: 500 } }, 0, /^500 of 10,000 buyers \(5 %\) failed\.\n/],
   [
+    { failures: [{ reason: 'PAYMENT_UNDECIDED', count: 500, explanation: '' }], figures: { failedBuyers: 500 } },
+    0,
+    /PAYMENT_UNDECIDED stands for the last request of each buyer who gave up/,
+  ],
+  [
     {
       failures,
       buyerFailures: [{ reason: 'x', count: 500, explanation: 'they left' }],
