@@ -12,7 +12,7 @@ type Format = (value: number) => string;
 type Blocks = Readonly<Partial<Record<FigureName, (result: Result) => string>>>;
 
 const wholeSeconds: Format = (ms) => thousands(ms / 1000);
-const seconds: Format = (ms) => (ms / 1000).toFixed(1);
+const seconds: Format = (ms) => (ms / 1000).toFixed(ms < 1000 ? 2 : 1);
 const ratio: Format = (value) => value.toFixed(2);
 
 const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
@@ -77,7 +77,7 @@ ${treatment('peer')}.`;
 }
 
 function kafkaSentences(kafka: Result): string {
-  const speed = (name: string): string => `**${typical(kafka, name, (value) => value.toFixed(1))} times**`;
+  const speed = (name: string): string => `**${typical(kafka, name, ratio)} times**`;
   const share = (name: string): string => typical(kafka, name, percent);
   const isWarm = kafka.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
   const caveat = isWarm ? '' : '\nThis comparison favours Seatlog, because Kafka had not finished warming up.';
