@@ -88,7 +88,7 @@ function confirmationFacts({ figures, latencyMs: { toConfirmation }, steps }: At
     {
       label: 'Confirmed',
       value: `${formatNumber(confirmedPerSecond)} orders/s`,
-      remark: `while selling${smoothing}${theory}; ${formatNumber(count)} in ${steps ? 'that step' : 'the end'}`,
+      remark: `while selling${smoothing}${theory}; ${formatNumber(count)} of the accepted orders in ${steps ? 'that step' : 'the end'}`,
     },
     {
       label: 'To confirmation',

@@ -94,3 +94,11 @@ it('K18: the lab measures several partitions and a hot one, also with the raw cl
   for (const attempt of attempts)
     expect(attempt?.verdict).toMatchObject({ lost: { found: 0 }, undecided: { found: 0 } });
 });
+
+it('the timeline of a load test says when the database cannot count its orders', async () => {
+  isolateLab();
+  const args = 'load --rate 10 --seconds 6 --fault stop-postgres@1s --no-build'.split(' ');
+  const { output } = await runCommand(SEATLOG, args);
+  expect(output).toMatch(/counted only when it is back\n.* confirmed 0\/s/);
+  expect(output).toMatch(/\d+ of the accepted orders in the end/);
+});

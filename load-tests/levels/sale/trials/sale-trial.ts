@@ -41,7 +41,9 @@ import { storedDecisions } from '../observers/stored-decisions.ts';
 import { WorkerCounters } from '../observers/worker-counters.ts';
 import { eventIdsOf, hallOf, type Venue } from '../venue.ts';
 
-const STORED_ORDERS = 'SELECT count(*)::int FROM orders WHERE event_id = ANY($1)';
+/** Includes cancelled orders, so that the count never falls. */
+const CONFIRMED_ORDERS = `SELECT count(*)::int FROM orders WHERE event_id = ANY($1) AND status IN ('CONFIRMED', 'CANCELLED')`;
+const NOT_COUNTED = 'the database does not respond, so confirmed orders are counted only when it is back';
 const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
 /** The services read the events once a second, and then load the hall of a changed one. */
 const CATALOGUE_MS = 3000;
@@ -114,7 +116,8 @@ export class SaleTrial implements Trial {
   async measure(rate: number, listener: MeasurementListener): Promise<void> {
     let reported = Promise.resolve();
     // Starts with the opening order.
-    let stored = 1;
+    let confirmed = 1;
+    let wasCounted = true;
     // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
     if (this.#hasRehearsed && this.#settings['work-per-seat'] > 0) await waitUntilIdle(this.#stack.endpoints);
     const work = { workPerSeatMs: this.#settings['work-per-seat'] };
@@ -128,11 +131,13 @@ export class SaleTrial implements Trial {
       if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
       if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
       // Waits for the previous second, so that a slow response does not change their order.
-      const counting = this.#observer.count(STORED_ORDERS, this.#eventIds);
+      const counting = this.#observer.count(CONFIRMED_ORDERS, this.#eventIds);
       const { lag } = this.#observer;
       reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
-        listener.onSecond({ ...event.point, delivered: (count ?? stored) - stored, lag, isr });
-        stored = count ?? stored;
+        if (count === null && wasCounted) this.#context.onProgress(NOT_COUNTED);
+        wasCounted = count !== null;
+        listener.onSecond({ ...event.point, delivered: (count ?? confirmed) - confirmed, lag, isr });
+        confirmed = count ?? confirmed;
       });
     };
     const { stopSignal } = this.#context;
