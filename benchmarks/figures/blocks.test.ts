@@ -25,6 +25,11 @@ it('says what happens to the buyers of the shop and of the minimal sale', () => 
   expect(text).toMatch(/up to 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
 });
 
+it("publishes the shop's slowest p99 of a spike", () => {
+  const runs = [700, 1300, 800].map((ownP99Ms) => ({ ...spike(500).runs[0], ownP99Ms }));
+  expect(headline({ spike: resultOf(...runs) })).toContain('within 1.3 s');
+});
+
 it('says that a Kafka that has not warmed up favours Seatlog', () => {
   expect(headline({ kafka: resultOf({ readIsWarm: 1, writeIsWarm: 0 }) })).toContain('favours Seatlog');
   expect(headline({ kafka: resultOf({ readIsWarm: 1, writeIsWarm: 1 }) })).not.toContain('favours Seatlog');

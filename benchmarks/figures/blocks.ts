@@ -63,17 +63,18 @@ function saleSentences(sale: Result): string {
 **sold after ${typical(sale, 'soldOutMs', wholeSeconds)} s**, none of them twice, and 99 % of the buyers have their tickets within **${typical(sale, 'payToTicketP99Ms', seconds)} s** of pressing Pay.`;
 }
 
+/** The shop's p99 is that of its slowest run. Its runs differ too much for their median to be repeatable. */
 function spikeSentences(spike: Result): string {
-  const treatment = (seller: string): string => {
+  const treatment = (seller: string, p99Ms: number): string => {
     const unserved = median(valuesOf(spike, `${seller}Unserved`));
     const served =
       unserved === 0 ? 'responds to every buyer' : `leaves ${thousands(unserved)} buyers without a response`;
-    return `${served}, and 99 % of its responses come within ${typical(spike, `${seller}P99Ms`, seconds)} s`;
+    return `${served}, and 99 % of its responses come within ${seconds(p99Ms)} s`;
   };
   return `**A spike.** When ${typical(spike, 'rate')} buyers per second order without pages or a queue, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**,
-${treatment('own')}. The much simpler
+${treatment('own', Math.max(...valuesOf(spike, 'ownP99Ms')))}. The much simpler
 [minimal sale](examples/minimal-sale/README.md) accepts up to ${typical(spike, 'peerBest')} per second; it
-${treatment('peer')}.`;
+${treatment('peer', median(valuesOf(spike, 'peerP99Ms')))}.`;
 }
 
 function kafkaSentences(kafka: Result): string {
