@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ApiResponse } from '@seatlog/shop-client';
 import { expect, it } from 'vitest';
 import { OrderWatcher } from './order-watcher.ts';
@@ -35,4 +36,21 @@ it('L19 sees a decision although its first two requests get no response', async 
   watcher.add({ ...order, seatIds: ['a'], partitions: [0] });
   await expect.poll(() => watcher.backlog, { timeout: 60_000 }).toBe(0);
   expect(requests).toBe(3);
+});
+
+it('L19 does not repeat its requests to a shop that is always slow', async () => {
+  const requests: string[] = [];
+  using watcher = new OrderWatcher({
+    status(id) {
+      requests.push(id);
+      const body = { status: 'CONFIRMED', seats: [{ seatId: id, status: 'CONFIRMED' }] };
+      return sleep(700, { status: 200, body, retryAfterMs: null });
+    },
+  });
+  for (const id of ['a', 'b']) {
+    const order = { orderId: id, statusUrl: id, userId: id, idempotencyKey: id, orderedAt: 0, acceptedAt: 0 };
+    watcher.add({ ...order, seatIds: [id], partitions: [0] });
+    await expect.poll(() => watcher.backlog, { timeout: 60_000 }).toBe(0);
+  }
+  expect(requests.filter((id) => id === 'b')).toEqual(['b']);
 });

@@ -18,12 +18,20 @@ import type { DecisionSource } from './decision-source.ts';
 /** In requests per second. The `rough` rate is for a caller that later gets the exact times from the database. */
 const MAX_RATES = { exact: 100, rough: 15 };
 const PAUSE = { minMs: 25, maxMs: 500, shareOfSilence: 0.1 };
-/** A request to an API on a lost machine hangs until its timeout, and every order would seem to wait that long. */
-const REPEAT = { afterMs: 500, maxRequests: 6 };
+/**
+ * A request to an API on a lost machine hangs until its timeout, and every order would seem to wait that long. So a request
+ * is repeated, but only if it takes far longer than the last one. Repeating all requests to a slow shop would delay them more.
+ */
+const REPEAT = { minDelayMs: 500, slowerFactor: 3, maxRequests: 6 };
 
 interface Seat {
   readonly seatId: string;
   readonly order: AcceptedOrder & { openSeats: number };
+}
+
+interface TimedResponse {
+  readonly response: ApiResponse | NoResponse;
+  readonly tookMs: number;
 }
 
 export class OrderWatcher implements DecisionSource, Disposable {
@@ -37,6 +45,7 @@ export class OrderWatcher implements DecisionSource, Disposable {
   readonly #msPerRequest: number;
   readonly #stopping = new AbortController();
   #requests = 0;
+  #lastResponseMs = 0;
   /** When the last order was decided, or when the backlog began. */
   #progressAt = 0;
 
@@ -126,15 +135,23 @@ export class OrderWatcher implements DecisionSource, Disposable {
 
   /** Repeats a request that is slow, and returns the first response. */
   async #statusOf(statusUrl: string): Promise<ApiResponse | NoResponse> {
-    const requests: Promise<ApiResponse | NoResponse>[] = [];
-    while (requests.length < REPEAT.maxRequests) {
-      this.#requests += 1;
-      requests.push(this.#api.status(statusUrl));
-      const response = await Promise.race([...requests, sleep(REPEAT.afterMs, null, { ref: false })]);
-      if (response !== null) return response;
-      if (this.#stopping.signal.aborted) break;
-    }
-    return Promise.race(requests);
+    const requests: Promise<TimedResponse>[] = [];
+    let first: TimedResponse | null = null;
+    do {
+      requests.push(this.#request(statusUrl));
+      const delayMs = Math.max(REPEAT.minDelayMs, REPEAT.slowerFactor * this.#lastResponseMs);
+      first = await Promise.race([...requests, sleep(delayMs, null, { ref: false })]);
+    } while (first === null && requests.length < REPEAT.maxRequests && !this.#stopping.signal.aborted);
+    const { response, tookMs } = first ?? (await Promise.race(requests));
+    if (response.status === 200) this.#lastResponseMs = tookMs;
+    return response;
+  }
+
+  async #request(statusUrl: string): Promise<TimedResponse> {
+    this.#requests += 1;
+    const sentAt = performance.now();
+    const response = await this.#api.status(statusUrl);
+    return { response, tookMs: performance.now() - sentAt };
   }
 
   #pass({ order }: Seat): void {
