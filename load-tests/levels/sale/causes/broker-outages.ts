@@ -44,6 +44,7 @@ type Period = ClusterState & Span;
 
 export const lengthOf = ({ from, to }: Span): number => to - from;
 export const overlap = (a: Span, b: Span): boolean => a.from <= b.to && b.from <= a.to;
+const isLong = (outage: Span): boolean => lengthOf(outage) >= OUTAGE.minMs;
 
 export function outagesOf(
   states: readonly ClusterState[],
@@ -52,7 +53,6 @@ export function outagesOf(
   now: number,
 ): BrokerOutage[] {
   const periods = states.map((state, index) => ({ ...state, from: state.at, to: states[index + 1]?.at ?? now }));
-  const isLong = (outage: Span): boolean => lengthOf(outage) >= OUTAGE.minMs;
   const outages = [
     ...merged([...missingLeaders(periods), ...isolatedLeaders(periods, stuck)].filter(isLong)),
     ...merged(periods.flatMap((period) => fewReplicas(period, minInsyncReplicas))).filter(isLong),
@@ -84,21 +84,29 @@ export function merged(outages: readonly Found[]): Found[] {
   return all;
 }
 
-/** The times in which a partition had no leader, or one that did not respond. */
+/**
+ * The times in which a partition had no leader, or one that did not respond. A leader that wakes up while it is being
+ * replaced still reports itself as the leader for a moment. That is a failover, and not its return.
+ */
 function missingLeaders(periods: readonly Period[]): Found[] {
   const ended: Found[] = [];
   const open = new Map<number, Found>();
   const leaders = new Map<number, number>();
+  const lastEnded = new Map<number, Found>();
   for (const { from, to, silent, partitions } of periods) {
     for (const { partition, leader } of partitions) {
       const previous = leaders.get(partition) ?? leader;
       const outage = open.get(partition);
+      const last = lastEnded.get(partition);
       if (leader === null || silent.includes(leader)) {
         const brokers = previous === null ? [] : [previous];
         open.set(partition, { type: 'no-leader', from, brokers, didRespond: false, ...outage, to });
       } else if (outage !== undefined) {
         ended.push({ ...outage, type: outage.brokers.includes(leader) ? 'no-leader' : 'failover' });
         open.delete(partition);
+        if (isLong(outage)) lastEnded.set(partition, outage);
+      } else if (leader !== previous && last !== undefined && from - last.to < OUTAGE.minMs) {
+        ended.push({ ...last, type: 'failover', to: from });
       }
       if (leader !== null) leaders.set(partition, leader);
     }
