@@ -138,6 +138,8 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   [{ lock: 400, publish: 100, noiseMs: 1 }, {}, 'redis brokers', /^(?!.*acks=1)/],
   [{ batchMs: 600, maxBatch: 500 }, { workersInDatabase: 3.5 }, 'slow-batches', /database.*keep up/],
   [{ stallMs: 3000, maxBatch: 500 }, {}, 'stall', /no order for 3/],
+  [stalled, { longestQueryMs: 2800 }, 'stall', /is the database, in which a query of a worker took at least 2\.8 s/],
+  [stalled, { longestQueryMs: 1300 }, 'stall', /is the reservation workers/],
   [{ stallMs: 3000, maxBatch: 500 }, { wasDatabaseDown: true }, 'database-down', /PostgreSQL/],
   [{ stallMs: 3000, maxBatch: 500 }, { maxLag: 1 }, 'brokers', /did not reach the workers/],
   [{ stallMs: 1700, maxBatch: 500, noiseMs: 90 }, {}, 'cpu', /this machine/],

@@ -42,6 +42,8 @@ export interface ShopSigns {
   readonly maxPaymentRate?: number | undefined;
   /** Mean number of workers that were in a transaction. */
   readonly workersInDatabase?: number | undefined;
+  /** The longest time for which the test saw one query of a worker running. */
+  readonly longestQueryMs?: number | undefined;
   readonly wasDatabaseDown?: boolean;
   /** Records that the workers had not read, at most and at the end. */
   readonly maxLag?: number | undefined;

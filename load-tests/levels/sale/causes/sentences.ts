@@ -297,7 +297,12 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
   'database-down': () => causeOf('database', 'database-down', 'PostgreSQL, which did not respond for a while'),
   unseen: () => causeOf('failure', 'unseen', 'unknown, because this check cannot see the log'),
   undelivered: () => causeOf('slow', 'brokers', 'the brokers, from which accepted orders did not reach the workers'),
-  stall: (facts) => workerCause(facts, 'stall', `a worker confirmed no order for ${formatMs(facts.workers.stallMs)}`),
+  stall(facts) {
+    const detail = `a worker confirmed no order for ${formatMs(facts.workers.stallMs)}`;
+    if (!facts.workers.didDatabaseStall) return workerCause(facts, 'stall', detail);
+    const query = `a query of a worker took at least ${formatMs(facts.sale.longestQueryMs ?? 0)}`;
+    return causeOf('database', 'stall', `the database, in which ${query}: ${detail}`);
+  },
   'slow-batches': (facts) =>
     workerCause(facts, 'slow-batches', `they keep up, but a batch takes ${formatMs(facts.workers.meanBatchMs)}`),
   'catching-up': (facts) =>

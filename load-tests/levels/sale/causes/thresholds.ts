@@ -91,6 +91,8 @@ export const BACKLOG = {
 export const STALL = {
   /** A pause of the garbage collector or of a busy machine is shorter. */
   minMs: 1500,
+  /** A query explains a stall if it took this share of it, or if it came close to the statement timeout of 10 s. */
+  query: { share: 0.5, nearTimeoutMs: 9000 },
   /** A batch that takes this many times as long as its neighbours is not just large. */
   factor: 4,
   /** After a stall, a worker catches up, so later orders wait less than this multiple of it. */

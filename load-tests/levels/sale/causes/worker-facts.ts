@@ -8,7 +8,7 @@ import { type Batch, durationOf, type Seat, seatsOf } from './worker-batches.ts'
 export type WorkerFacts = ReturnType<typeof workerFacts> & ReturnType<typeof capacityFacts>;
 
 export function workerFacts(sale: MeasuredSale, workers: readonly Batch[][]) {
-  const { workersInDatabase, maxLag = Infinity, peakCores } = sale;
+  const { workersInDatabase, longestQueryMs = 0, maxLag = Infinity, peakCores } = sale;
   const busy = busyShares(sale, workers);
   const stallMs = stallOf(workers);
   const pace = paceOf(sale, workers);
@@ -26,6 +26,8 @@ export function workerFacts(sale: MeasuredSale, workers: readonly Batch[][]) {
     stallMs,
     /** During the stall, the workers had nothing to read. */
     didOrdersStayAway: maxLag < (STALL.minLagShare * (sale.orders.length / sale.seconds) * stallMs) / 1000,
+    /** One query was long enough to be the stall. A share of the whole sale would hide that. */
+    didDatabaseStall: longestQueryMs >= Math.min(STALL.query.share * stallMs, STALL.query.nearTimeoutMs),
     /** Share of their busy time that they spent in transactions. */
     databaseShare,
     waitForDatabase: databaseShare >= WORKER.databaseShare,

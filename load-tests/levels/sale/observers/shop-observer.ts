@@ -22,7 +22,11 @@ const TIMEOUT_MS = 2000;
 const LIMIT_LABEL = /limit="([\w-]+)"/;
 const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers|waiting_buyers)(\{.*\}) (\S+)$/gm;
 const WORKERS_IN_TRANSACTION = `
-  SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time FROM pg_stat_activity
+  SELECT count(*)::int, (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS time,
+    (extract(epoch FROM max(clock_timestamp() - query_start) FILTER (
+      WHERE state = 'active' AND wait_event_type IS DISTINCT FROM 'Client'
+    )) * 1000)::float8 AS "queryMs"
+  FROM pg_stat_activity
   WHERE datname = current_database() AND application_name = 'reservation-worker' AND xact_start IS NOT NULL`;
 
 /** By the value of `booking_producer_acks`. */
@@ -48,7 +52,7 @@ export class ShopObserver implements AsyncDisposable {
   readonly #database: pg.Pool | undefined;
   readonly #samples: Sample[] = [];
   /** A count is null if the database did not respond. */
-  readonly #transactions: { readonly at: number; readonly count: number | null }[] = [];
+  readonly #transactions: { readonly at: number; readonly count: number | null; readonly queryMs: number }[] = [];
   readonly #stopping = new AbortController();
 
   constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess, isCrowd = false) {
@@ -131,7 +135,8 @@ export class ShopObserver implements AsyncDisposable {
     const { acks, replicas, workers, owners, maxPaymentRate } = samples.findLast((one) => one.acks !== undefined) ?? {};
     const limited = samples.flatMap(({ limitedPayments }) => limitedPayments ?? []);
     const lags = this.#samples.flatMap(({ at, lag }) => (at >= from ? (lag ?? []) : []));
-    const counts = this.#transactions.filter(({ at }) => at >= from && at <= to).map(({ count }) => count);
+    const transactions = this.#transactions.filter(({ at }) => at >= from && at <= to);
+    const counts = transactions.map(({ count }) => count);
     const known = counts.filter((count) => count !== null);
     return {
       ...{ acks, replicas, workers, owners, maxPaymentRate },
@@ -139,6 +144,7 @@ export class ShopObserver implements AsyncDisposable {
       limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
       shortAcceptQueue: this.shortAcceptQueue,
       workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
+      longestQueryMs: transactions.reduce((max, { queryMs }) => Math.max(max, queryMs), 0),
       wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
       maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
       lastLag: lags.at(-1),
@@ -162,10 +168,10 @@ export class ShopObserver implements AsyncDisposable {
   async #sampleDatabase(): Promise<void> {
     const at = steadyNow();
     const result = await this.#database
-      ?.query<{ count: number; time: number }>(WORKERS_IN_TRANSACTION)
+      ?.query<{ count: number; time: number; queryMs: number | null }>(WORKERS_IN_TRANSACTION)
       .catch(() => undefined);
     const [row] = result?.rows ?? [];
-    this.#transactions.push({ at, count: row?.count ?? null });
+    this.#transactions.push({ at, count: row?.count ?? null, queryMs: row?.queryMs ?? 0 });
     if (row !== undefined) this.databaseClock.record(row.time, at, steadyNow());
   }
 
