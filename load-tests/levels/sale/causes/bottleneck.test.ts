@@ -252,12 +252,7 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
     /^(?!.*workers).*Set BROKERS/,
   ],
   [{}, { absentBrokers: [1] }, 'none', /^The other brokers took over the work of broker 1/],
-  [
-    { retryMs: 700 },
-    {},
-    'none',
-    /few orders were slow, because the payment, with any retries at the provider, took 700 ms/,
-  ],
+  [{ retryMs: 700 }, {}, 'none', /change\. The payment, with any retries at the provider, took 700 ms/],
   [{}, failing('PAYMENT_UNDECIDED'), 'failure', /payment provider, which left payments undecided/],
   [{ workerMs: 900, partitions: 8 }, { owners: undefined }, 'slow-worker', /reads partitions 3 and 7/],
 ])('L8 L19 L24 a sale with %j and %j has the causes: %s', (model, signs, causes, text) => {

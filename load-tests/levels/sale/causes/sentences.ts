@@ -385,15 +385,15 @@ const SENTENCES: Readonly<Record<Finding, (facts: Facts) => Cause>> = {
 
 export const describeFinding = (finding: Finding, facts: Facts): Cause => SENTENCES[finding](facts);
 
-/** Empty unless a few orders waited noticeably for one service, as after a lost response that the shop had to retry. */
+/** Empty unless the slowest orders waited noticeably for one service, as after a lost response that the shop had to retry. */
 function outlierText({ lock, payment, publish }: Facts['services'], isWithoutLog = false): string {
   const named = [
     ['Redis', lock],
-    ['the payment, with any retries at the provider,', payment],
-    [isWithoutLog ? 'the database' : 'the brokers', publish],
+    ['The payment, with any retries at the provider,', payment],
+    [isWithoutLog ? 'The database' : 'The write to the brokers, with any retries,', publish],
   ] as const;
   const [name, service] = named.find(([, { time }]) => time.ms >= NOTABLE_MS && isDominant(time)) ?? [];
-  return service === undefined ? '' : `Only a few orders were slow, because ${name} took ${timeText(service.time)}. `;
+  return service === undefined ? '' : `${name} took ${timeText(service.time)}. `;
 }
 
 /** For a sale without a finding. Larger batches are cheaper per order, so idle time shows only the least that workers can do. */
