@@ -107,6 +107,16 @@ it.each([
   expect(noEffect).toEqual(why && expect.stringContaining(why));
 });
 
+it('finds the effect of a fault that delays each response, but no confirmation', () => {
+  const orders = [
+    { orderId: 'before', orderedAt: 1000, acceptedAt: 1007 },
+    { orderId: 'after', orderedAt: 3000, acceptedAt: 3027 },
+  ];
+  const decisions = new Map(orders.map((order) => [order.orderId, { at: order.orderedAt + 80, isRejected: false }]));
+  const sale = { beganAt: 0, orders, decisions, failedRequests: 0, lost: 0 };
+  expect(withEffect(fault, { ...defaultSettings, fault: 'slow-followers' }, sale).noEffect).toBeUndefined();
+});
+
 /** A test whose parts vary by a few percent. */
 function steady(figures: Record<string, number>, more: Partial<Attempt> = {}): Partial<Attempt> {
   const parts = Object.entries(figures).map(([name, value]) => [

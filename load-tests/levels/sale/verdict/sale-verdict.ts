@@ -195,10 +195,11 @@ export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): 
       countAbove(slowestBefore + NOTABLE_MS) > 0 || countAbove(Math.max(2 * slowestBefore, slowestBefore + 100)) >= 3
     );
   };
-  const hasSlowed =
-    hasOutlier(timeOf) ||
-    hasOutlier(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt) ||
-    median(after.map(timeOf)) > 1.25 * median(before.map(timeOf)) + 10;
+  const hasHigherMedian = (msOf: (order: OrderTimes) => number): boolean =>
+    median(after.map(msOf)) > 1.25 * median(before.map(msOf)) + 10;
+  // The wait for a worker's batch can hide a small delay, so the API's response is judged on its own too.
+  const responseTimeOf = ({ orderedAt, acceptedAt }: OrderTimes): number => acceptedAt - orderedAt;
+  const hasSlowed = [timeOf, responseTimeOf].some((msOf) => hasOutlier(msOf) || hasHigherMedian(msOf));
   const needsNoDelay = saleFaults(settings).some((one) =>
     UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
   );
