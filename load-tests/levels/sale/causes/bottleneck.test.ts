@@ -261,6 +261,15 @@ it.each<[Model, Partial<MeasuredSale>, string, RegExp]>([
   expect(causeSentences(bottleneck, causes !== 'none')).toMatch(text);
 });
 
+it.each<[Model, Partial<MeasuredSale>, RegExp]>([
+  [{}, failing('SEAT_LOCK_UNAVAILABLE'), /^The cause of the failed requests is not the load/],
+  [{}, failing('PAYMENT_UNAVAILABLE'), /^The cause of the failed requests is the payment provider/],
+  [{}, { buyers: buyers({ offered: 240, soldOut: 60 }) }, /^The limit is the hall/],
+  [{ batchMs: 600, maxBatch: 500 }, {}, /^The longest waits come from/],
+])('L8 a sale that passes with %j and %j speaks of waits only if orders waited', (model, signs, text) => {
+  expect(causeSentences(judge(model, signs).bottleneck, false)).toMatch(text);
+});
+
 it('L8 the stages add up to the time of an order, and leave out what the shop does not show', () => {
   const { stages } = judge({ ...slow, workers: 1, rate: 20, maxBatch: 1, payment: 200, noiseMs: 0 });
   const typical = Object.fromEntries(stages.map(({ id, typicalMs }) => [id, Math.round(typicalMs)]));
