@@ -27,7 +27,7 @@ x-health: &health
   start_period: 10m
   start_interval: 2s
 
-# Only `set-up`, `broker-1` and `stage` build an image. Several builds of one tag would race, and give it different ids.
+# Only `provision`, `broker-1` and `stage` build an image. Several builds of one tag would race, and give it different ids.
 # `never` keeps Compose from looking for the images in a registry, and from building them again on each `up`.
 # Run `docker compose build` before you first start any other service alone.
 x-ticketing: &ticketing
@@ -130,8 +130,8 @@ x-tools: &tools
   SEATLOG_COMMAND: docker compose run --rm seatlog
   STAGE_FOLDER: /var/lib/seatlog/stage
 
-x-after-set-up: &after-set-up
-  set-up: { condition: service_completed_successfully }
+x-after-provision: &after-provision
+  provision: { condition: service_completed_successfully }
   broker-1: { condition: service_healthy }
   broker-2: { condition: service_healthy }
   broker-3: { condition: service_healthy }
@@ -173,7 +173,7 @@ x-variables:
   provision: &of-provision {
     ALLOW_OTHER_TABLES, DOOR_SECRET, LOG_LEVEL, OPERATOR_SECRET, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT
     }
-  refund-notifier: &of-refund-notifier {
+  fulfilment: &of-fulfilment {
     <<: *tracing, ERASE_CONTACTS_AFTER_MS, GIVE_WAY, LOG_LEVEL, MAIL_FROM, MAX_MAILS_PER_ADDRESS,
     MAX_MAILS_PER_RECIPIENT, METADATA_MAX_AGE_MS, PARTITION_KEY, PAYMENT_CONCURRENCY, PAYMENT_ORPHAN_AGE_MS,
     PAYMENT_RATE_LIMIT, PAYMENT_RECONCILE_INTERVAL_MS, PAYMENT_SETTLEMENT_PERCENT, PAYMENT_SIMULATOR_SECRET,
@@ -189,7 +189,7 @@ x-variables:
     }
   all: &of-all { <<: [
     *of-booking-api, *of-console, *of-event-statistics, *of-outbox-relay, *of-payment-simulator, *of-provision,
-    *of-refund-notifier, *of-reservation-worker, *of-seat-projector
+    *of-fulfilment, *of-reservation-worker, *of-seat-projector
     ] }
 # End of the generated lists.
 
@@ -213,13 +213,13 @@ services:
     ports: ['127.0.0.1:${BOOKING_API_PORT:-8080}:8080']
     volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
       payment-simulator: { condition: service_healthy }
       # The API stops before these services, so that they can process what it has accepted.
       reservation-worker: { condition: service_started }
       outbox-relay: { condition: service_started }
-      refund-notifier: { condition: service_started }
+      fulfilment: { condition: service_started }
 
   reservation-worker:
     <<: *ticketing
@@ -231,7 +231,7 @@ services:
       REDIS_URL: *redis-url
     scale: 2
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
 
   outbox-relay:
@@ -239,18 +239,18 @@ services:
     command: [node, --enable-source-maps, apps/outbox-relay/dist/main.js]
     environment:
       <<: [*environment, *of-outbox-relay]
-    depends_on: *after-set-up
+    depends_on: *after-provision
 
-  refund-notifier:
+  fulfilment:
     <<: *ticketing
     command: [node, --enable-source-maps, --env-file-if-exists=/var/lib/seatlog/secrets/token.env, apps/fulfilment/dist/main.js]
     environment:
-      <<: [*environment, *payments, *of-refund-notifier]
+      <<: [*environment, *payments, *of-fulfilment]
       REDIS_URL: *redis-url
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
     volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
       payment-simulator: { condition: service_healthy }
 
@@ -270,7 +270,7 @@ services:
     ports: ['127.0.0.1:${PAYMENT_SIMULATOR_PORT:-8084}:8080']
     volumes: ['payment-data:/var/lib/seatlog/payments']
     depends_on:
-      set-up: { condition: service_completed_successfully }
+      provision: { condition: service_completed_successfully }
 
   event-statistics:
     <<: *ticketing
@@ -278,7 +278,7 @@ services:
     environment:
       <<: [*environment, *of-event-statistics]
     ports: ['127.0.0.1:${STATISTICS_PORT:-8083}:8080']
-    depends_on: *after-set-up
+    depends_on: *after-provision
 
   seat-projector:
     <<: *ticketing
@@ -293,7 +293,7 @@ services:
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
     ports: ['127.0.0.1:${SEAT_MAP_PORT:-8082}:8080']
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
 
   console:
@@ -313,7 +313,7 @@ services:
     ports: ['127.0.0.1:${CONSOLE_PORT:-8081}:8080']
     volumes: ['secrets:/var/lib/seatlog/secrets:ro']
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
       seat-projector: { condition: service_healthy }
 
@@ -338,7 +338,7 @@ services:
       # All its routes need a secret.
       test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/8080']
     depends_on:
-      <<: *after-set-up
+      <<: *after-provision
       redis: { condition: service_healthy }
       payment-simulator: { condition: service_healthy }
 
@@ -365,8 +365,8 @@ services:
     volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage:ro']
 
   # Runs once and creates the schema, the topics, the demo events and the secrets. Idempotent.
-  # `docker compose logs set-up` shows the links to the console and to the door.
-  set-up:
+  # `docker compose logs provision` shows the links to the console and to the door.
+  provision:
     <<: *ticketing
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: ticketing }
     command: [node, apps/provision/src/main.ts]
@@ -376,7 +376,7 @@ services:
     environment:
       <<: [*stores, *of-provision]
       REDIS_URL: *redis-url
-      # Only a variable together with its overlay selects another server. The set-up refuses one that is set by accident.
+      # Only a variable together with its overlay selects another server. Provisioning refuses one that is set by accident.
       OWN_POSTGRES: ${DATABASE_URL:+without-overlay}
       OWN_REDIS: ${REDIS_URL:+without-overlay}
       OWN_KAFKA: ${BROKERS:+without-overlay}

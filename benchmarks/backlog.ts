@@ -123,7 +123,7 @@ console.log(
 );
 
 for (const { sale } of subjects) {
-  for (const name of ['booking-api', 'outbox-relay', 'refund-notifier']) {
+  for (const name of ['booking-api', 'outbox-relay', 'fulfilment']) {
     signal(sale, name, 'SIGSTOP');
     resources.defer(() => signal(sale, name, 'SIGCONT'));
   }
@@ -146,7 +146,7 @@ const fast = subjects.map(({ name }, index) => ({
 }));
 
 // The worker replays last, so it waits for the consumers of this service.
-signal(own.sale, 'refund-notifier', 'SIGCONT');
+signal(own.sale, 'fulfilment', 'SIGCONT');
 // Each replay gets a new process, so that its memory is not that of an earlier one.
 signal(own.sale, WORKER, 'SIGTERM');
 const replays = [await replay(own.sale, restoreLast), await replay(own.sale, restoreAll)];

@@ -91,7 +91,7 @@ async function buy(hasMail: boolean): Promise<void> {
 }
 
 async function measure(part: string) {
-  const fulfilment = stack.processes.get('refund-notifier');
+  const fulfilment = stack.processes.get('fulfilment');
   await fulfilment?.stop();
   const orders = ordersOf(part);
   for (let placed = 0; placed < orders; placed += 1) await buy(part === 'mail');

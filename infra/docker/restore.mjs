@@ -1,5 +1,5 @@
 // The entry point of `docker compose run --rm restore`, which runs `seatlog restore` before the first start of the shop.
-// It then stores TOKEN_SECRET where the set-up would generate one, so that a start without the variable accepts the tickets.
+// It then stores TOKEN_SECRET where provisioning would generate one, so that a start without the variable accepts the tickets.
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -15,7 +15,7 @@ scrape_configs:
     static_configs:
       - targets:
           - outbox-relay:8080
-          - refund-notifier:8080
+          - fulfilment:8080
           - seat-projector:8080
           - event-statistics:8080
           - console:8080

@@ -14,11 +14,11 @@ services:
   booking-api: *trusting
   reservation-worker: *trusting
   outbox-relay: *trusting
-  refund-notifier: *trusting
+  fulfilment: *trusting
   event-statistics: *trusting
   seat-projector: *trusting
   console: *trusting
   stage: *trusting
   seatlog: *trusting
-  set-up: *trusting
+  provision: *trusting
   restore: *trusting

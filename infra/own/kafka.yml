@@ -6,7 +6,7 @@ services:
   broker-1: { scale: 0 }
   broker-2: { scale: 0 }
   broker-3: { scale: 0 }
-  set-up:
+  provision:
     environment:
       BROKERS: ${BROKERS:?set it to the addresses of your brokers, or remove infra/own/kafka.yml}
       OWN_KAFKA: with-overlay

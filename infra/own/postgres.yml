@@ -3,7 +3,7 @@
 #   DATABASE_URL=postgres://shop:password@db.example.com/shop?sslmode=verify-full
 services:
   postgres: { scale: 0 }
-  set-up:
+  provision:
     environment:
       DATABASE_URL: ${DATABASE_URL:?set it to the URL of your PostgreSQL, or remove infra/own/postgres.yml}
       OWN_POSTGRES: with-overlay

@@ -3,7 +3,7 @@
 #   REDIS_URL=rediss://:password@redis.example.com:6380
 services:
   redis: { scale: 0 }
-  set-up:
+  provision:
     environment:
       REDIS_URL: ${REDIS_URL:?set it to the URL of your Redis, or remove infra/own/redis.yml}
       OWN_REDIS: with-overlay

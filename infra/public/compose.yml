@@ -48,7 +48,7 @@ services:
       CONSOLE_URL: !reset null
       SEATLOG_LAB: !reset null
 
-  refund-notifier:
+  fulfilment:
     environment: *public
 
   seat-projector:
@@ -86,12 +86,12 @@ services:
       STAGE_URL: !reset null
       STAGE_FOLDER: !reset null
 
-  set-up:
+  provision:
     environment:
       <<: *public
       CONSOLE_URL: *console-url
       SEED_DEMO_EVENT: 'false'
-      # The set-up warns if one of the variables that this file overrides is set.
+      # Provisioning warns if one of the variables that this file overrides is set.
       IGNORED_BY_OVERLAY: >-
         ${CLIENT_ADDRESS_HEADER:+CLIENT_ADDRESS_HEADER} ${PROTECT_CONSOLE:+PROTECT_CONSOLE}
         ${SEATLOG_LAB:+SEATLOG_LAB} ${SEED_DEMO_EVENT:+SEED_DEMO_EVENT}

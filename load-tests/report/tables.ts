@@ -1,5 +1,4 @@
 /** The results as tables of text. The first row of a table has the names of the columns. */
-import { appOf } from '@seatlog/contracts';
 import { terminalText } from '@seatlog/runtime';
 import type { Attempt } from '../engine/run-folder/attempt.ts';
 import { isSpeed } from '../engine/statistics/attempt-figures.ts';
@@ -110,7 +109,7 @@ export function whyMissing({ attempts }: Cell): string {
 export function cpuByProcess(attempts: readonly Attempt[]): readonly (readonly [process: string, ms: number])[] {
   const times = attempts.flatMap(({ cpuMsPerThousand }) => Object.entries(cpuMsPerThousand));
   return [...Map.groupBy(times, ([process]) => process)]
-    .map(([process, ofProcess]) => [appOf(process), median(ofProcess.map(([, ms]) => ms))] as const)
+    .map(([process, ofProcess]) => [process, median(ofProcess.map(([, ms]) => ms))] as const)
     .sort(([, a], [, b]) => b - a);
 }
 

@@ -2,7 +2,6 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync } from 'node:fs';
 import path from 'node:path';
-import { appOf } from '@seatlog/contracts';
 import { demoFolders, FileTail, formatLogEntry, parseLogLine } from '@seatlog/demo';
 import {
   announceRestart,
@@ -36,7 +35,7 @@ const RECONNECT_MS = 2000;
 /** These tell browsers the addresses of the pages. */
 const SERVERS_OF_PAGES = ['booking-api', 'console'];
 
-const programOf = (processName: string): string => appOf(processName.replace(/-\d+$/, ''));
+const programOf = (processName: string): string => processName.replace(/-\d+$/, '');
 
 interface FoundDemo extends RunningStack {
   readonly folder: string;

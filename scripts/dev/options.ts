@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { appOf, shopServices } from '@seatlog/contracts';
+import { shopServices } from '@seatlog/contracts';
 import { CommandError } from '@seatlog/runtime';
 
 /** The folders in apps/ that a demo runs or serves. */
-export const APPS: readonly string[] = ['broker', ...shopServices.map(({ name }) => appOf(name)), 'web'];
+export const APPS: readonly string[] = ['broker', ...shopServices.map(({ name }) => name), 'web'];
 
 export const HELP = `Usage: npm run dev -- [app] [--inspect[=port] | --inspect-brk[=port]] [options of seatlog demo]
 
@@ -28,7 +28,7 @@ export function parseOptions(words: readonly string[]): DevOptions | 'help' {
   if (words.includes('--help') || words.includes('-h')) return 'help';
   const inspect = words.find(isInspect);
   const others = words.filter((word) => !isInspect(word));
-  const named = others[0]?.startsWith('-') === false ? appOf(others.shift() ?? '') : undefined;
+  const named = others[0]?.startsWith('-') === false ? others.shift() : undefined;
   const app = named ?? (inspect && 'booking-api');
   if (app !== undefined && !APPS.includes(app))
     throw new CommandError(`Unknown app ${app}. Use one of ${APPS.join(', ')}.`);

@@ -6,7 +6,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { appOf, shopServices } from '@seatlog/contracts';
+import { shopServices } from '@seatlog/contracts';
 import { PROGRAMS, unbundledFile } from '@seatlog/local-stack';
 import { build, type Plugin } from 'rolldown';
 import { root } from '../steps.ts';
@@ -31,7 +31,7 @@ function licenseOf(folder: string): string {
   return [`===== ${name} ${version} (${license}) =====`, ...files.map(read)].join('\n\n');
 }
 
-const programs = [...shopServices.map(({ name }) => appOf(name)), ...PROGRAMS];
+const programs = [...shopServices.map(({ name }) => name), ...PROGRAMS];
 await build({
   ...programOptions,
   input: { ...Object.fromEntries(programs.map((name) => [name, unbundledFile(name)])), ...THREADS },

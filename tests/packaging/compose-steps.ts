@@ -74,7 +74,7 @@ async function sellOnOwnServers(project: ComposeProject, folder: string): Promis
     DATABASE_URL: `postgres://seatlog@${PROJECT}-own-postgres/seatlog`,
     REDIS_URL: `redis://${PROJECT}-own-redis`,
   };
-  await rejects(project.run(['run', '--rm', '--no-deps', 'set-up'], variables), /add infra\/own\/postgres.yml/);
+  await rejects(project.run(['run', '--rm', '--no-deps', 'provision'], variables), /add infra\/own\/postgres.yml/);
   using _postgres = startOwnServer(project, 'postgres', 5432);
   using _redis = startOwnServer(project, 'redis', 6379);
   project.overlays = ['infra/own/postgres.yml', 'infra/own/redis.yml'];

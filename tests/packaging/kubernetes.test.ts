@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { appOf, shopServices } from '@seatlog/contracts';
+import { shopServices } from '@seatlog/contracts';
 import { type Admin, createClient, type NewAcl, securityFromEnvironment } from '@seatlog/kafka-client';
 import {
   type AppServer,
@@ -107,14 +107,15 @@ beforeAll(async () => {
 for (const name of deployments) {
   beforeAll(async () => {
     const environment = environmentOf(name);
-    apps.set(name, resources.use(await startApp({ app: appOf(name), name, dataDirectory, environment })));
+    apps.set(name, resources.use(await startApp({ app: name, name, dataDirectory, environment })));
   });
 }
 
 afterAll(() => resources.disposeAsync());
 
 it.each(shopServices)('$name may use exactly its topics and groups', ({ name, reads = [], writes = [] }) => {
-  const acls = users.find(({ metadata }) => metadata.name === name)?.spec.authorization.acls ?? [];
+  const user = name === 'fulfilment' ? 'refund-notifier' : name;
+  const acls = users.find(({ metadata }) => metadata.name === user)?.spec.authorization.acls ?? [];
   const permitted = (type: string, operation: string) =>
     new Set(
       acls.flatMap(({ resource, operations }) =>
@@ -178,7 +179,7 @@ it.for(deployments.slice(1))('T35: a new %s waits for a missing migration, besid
 
   await change("name = 'other-' || name, checksum = 'other-' || checksum");
   const environment = environmentOf(service);
-  const starting = startApp({ app: appOf(service), name: `${service}-2`, dataDirectory, environment, port });
+  const starting = startApp({ app: service, name: `${service}-2`, dataDirectory, environment, port });
   try {
     await expect
       .poll(() => readiness(`http://127.0.0.1:${port}`))

@@ -1,5 +1,5 @@
 // @module-tag kubectl
-import { appOf, shopServices } from '@seatlog/contracts';
+import { shopServices } from '@seatlog/contracts';
 import { describe, expect, it } from 'vitest';
 import { controllerRoutes, shopRoutes } from '../compatibility/surface/routes.ts';
 import { type Manifest, Overlay } from './manifests.ts';
@@ -11,7 +11,7 @@ interface Ingress {
 }
 
 const NOT_SERVICES = ['gateway', 'provision', 'seatlog'];
-const WITH_TWO_PODS = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'refund-notifier'];
+const WITH_TWO_PODS = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'fulfilment'];
 const rendered = new Map();
 const render = (folder: string): Promise<Overlay> =>
   rendered.get(folder) ?? rendered.set(folder, Overlay.render(folder)).get(folder);
@@ -23,7 +23,7 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
     const services = overlay.all('Deployment').filter(({ metadata }) => !NOT_SERVICES.includes(metadata.name));
     expect(new Set(namesOf(services))).toEqual(new Set(shopServices.map(({ name }) => name)));
     for (const { metadata, spec } of services) {
-      expect(overlay.containerOf(metadata.name).command?.at(-1)).toContain(`apps/${appOf(metadata.name)}/`);
+      expect(overlay.containerOf(metadata.name).command?.at(-1)).toContain(`apps/${metadata.name}/`);
       expect(spec).toMatchObject({ selector: { matchLabels: { 'app.kubernetes.io/name': metadata.name } } });
       expect(spec.replicas).toBe(metadata.name === 'payment-simulator' ? 1 : undefined);
     }

@@ -111,7 +111,7 @@ it('both overlays with a proxy pull the same exact version of Caddy', () => {
 it('runs exactly the services of the table', () => {
   const running = ownServices.filter(([name, one]) => !name.startsWith('broker') && !isOneShot(one));
   expect(new Set(running.map(([name]) => `${name} ${appOf(name)}`))).toEqual(
-    new Set(shopServices.map(({ name, app = name }) => `${name} apps/${app}`)),
+    new Set(shopServices.map(({ name }) => `${name} apps/${name}`)),
   );
 });
 
@@ -203,13 +203,13 @@ describe('dependencies between services', () => {
     expect(published).toEqual(expect.arrayContaining([8080, 9092, 9093, 9094]));
   });
 
-  it('starts services after those that they connect to, and applications after the set-up', () => {
+  it('starts services after those that they connect to, and applications after provisioning', () => {
     for (const [name, one] of ownServices) {
       const dependencies = new Map(Object.entries(one.depends_on ?? {}).map(([on, { condition }]) => [on, condition]));
       for (const { host } of endpointsOf(one))
         expect([name, host, dependencies.get(host)]).toEqual([name, host, 'service_healthy']);
       if (name.startsWith('broker') || isOneShot(one)) continue;
-      expect([name, dependencies.get('set-up')]).toEqual([name, 'service_completed_successfully']);
+      expect([name, dependencies.get('provision')]).toEqual([name, 'service_completed_successfully']);
     }
   });
 
@@ -251,9 +251,9 @@ describe('a service', () => {
     }
   });
 
-  it('that runs once is the set-up, which has no health check', () => {
+  it('that runs once is provisioning, which has no health check', () => {
     const once = services.filter(([, one]) => isOneShot(one));
-    expect(once.map(([name, { healthcheck }]) => [name, healthcheck])).toEqual([['set-up', { disable: true }]]);
+    expect(once.map(([name, { healthcheck }]) => [name, healthcheck])).toEqual([['provision', { disable: true }]]);
   });
 
   it.each(services)('%s has a memory limit, an init process, and time to stop', (_, one) => {

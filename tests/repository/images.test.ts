@@ -66,13 +66,6 @@ describe('the images', () => {
     expect(shell('ls apps/web apps/booking-api')).toBe('apps/booking-api:\ndist\n\napps/web:\ndist\n');
   });
 
-  it.each(['apps/refund-notifier/dist/main.js', 'apps/set-up/src/main.ts'])(
-    'contain %s, which earlier releases start',
-    (program) => {
-      expect(existsSync(path.join(built, program))).toBe(true);
-    },
-  );
-
   it('are each built by one service, and neither pulled nor built again by a later `up`', () => {
     const all = Object.values(readCompose('docker-compose.yml').services);
     const images = all

@@ -47,7 +47,7 @@ describe('the public overlay', () => {
   const project = withOverlay('infra/public/compose.yml');
 
   it('E14: sets the switch for every program that checks it', () => {
-    const checked = ['booking-api', 'console', 'refund-notifier', 'seatlog', 'set-up'];
+    const checked = ['booking-api', 'console', 'fulfilment', 'seatlog', 'provision'];
     expect(namesWith(project, /"PUBLIC_SHOP":"true"/).toSorted()).toEqual(checked);
   });
 
@@ -88,8 +88,8 @@ describe('servers of your own', () => {
     const base = readCompose('docker-compose.yml', { [variable]: OVERLAY_VARIABLES[variable] }).services;
     expect(namesWith(Object.fromEntries(services), container)).toContain('booking-api');
     expect(namesWith(base, container)).toEqual([]);
-    expect(base['set-up']?.environment?.[state]).toBe('without-overlay');
-    expect(withOverlay(file)['set-up']).toMatchObject({ environment: { [state]: 'with-overlay' } });
+    expect(base['provision']?.environment?.[state]).toBe('without-overlay');
+    expect(withOverlay(file)['provision']).toMatchObject({ environment: { [state]: 'with-overlay' } });
     expect(withOverlay(file)[name === 'kafka' ? 'broker-3' : name]).toMatchObject({ scale: 0 });
     expect(() => readCompose(file)).toThrow(variable);
   });
@@ -125,11 +125,11 @@ describe('a variable of the reference takes effect, or the start says that it is
     'infra/kafka/compose.yml',
   ])('in Compose with %s', (file) => {
     const project = withOverlay(file, values) as Record<string, Service>;
-    const { IGNORED_BY_OVERLAY } = project['set-up']?.environment ?? {};
-    const { IGNORED_VARIABLES } = parseEnv(interpolate(readText(project['set-up']?.env_file ?? ''), values));
+    const { IGNORED_BY_OVERLAY } = project['provision']?.environment ?? {};
+    const { IGNORED_VARIABLES } = parseEnv(interpolate(readText(project['provision']?.env_file ?? ''), values));
     const reported = new Set(`${IGNORED_VARIABLES} ${IGNORED_BY_OVERLAY}`.split(/\s+/));
     const reaches = (name: string, user: string) => {
-      const value = project[user === 'provision' ? 'set-up' : user]?.environment?.[name];
+      const value = project[user]?.environment?.[name];
       return value === null || value === `my-${name}`;
     };
     const all = [...rows, ...tracing];

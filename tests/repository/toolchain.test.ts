@@ -52,9 +52,7 @@ describe('a copy of the repository', () => {
 
   it('lists its files as .gitignore says, without git', () => {
     expect(files).toEqual(expect.arrayContaining(['.ci/run', 'README.md']));
-    expect(files.filter((file) => /(^|\/)(dist|node_modules|\.git|\.cache)\//.test(file))).toEqual([
-      'apps/refund-notifier/dist/main.js',
-    ]);
+    expect(files.filter((file) => /(^|\/)(dist|node_modules|\.git|\.cache)\//.test(file))).toEqual([]);
   });
 
   it('creates the mount points of the dev container before Docker does', () => {

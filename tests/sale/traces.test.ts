@@ -104,7 +104,7 @@ it('traces a sampled order from the request to the capture, and no other order',
         'reservation-worker: process reservation-events > COMMIT',
         'reservation-worker: process reservation-events > update seat locks',
         'reservation-worker: send reservation-events > commit reservation-events',
-        'refund-notifier: process payment-events > capture payment',
+        'fulfilment: process payment-events > capture payment',
       ]),
     );
   for (const attributes of [
@@ -134,9 +134,9 @@ it('traces a cancellation through the outbox, without tokens or names', async ()
         'booking-api: DELETE /reservations/:token > send reservation-events',
         'reservation-worker: process reservation-events > INSERT outbox',
         'outbox-relay: process reservation-events > send refund-events',
-        'refund-notifier: send refund-events > process refund-events',
-        'refund-notifier: send refund-events > commit refund-events',
-        'refund-notifier: process payment-events > refund payment',
+        'fulfilment: send refund-events > process refund-events',
+        'fulfilment: send refund-events > commit refund-events',
+        'fulfilment: process payment-events > refund payment',
       ]),
     );
   for (const secret of [token, 'tok_ok', 'alice']) expect(JSON.stringify(spans)).not.toContain(secret);

@@ -3,4 +3,4 @@ import { bootstrapService } from '@seatlog/service/nest';
 import { AppModule } from './app.module.ts';
 import { configurationSchema } from './configuration.ts';
 
-await bootstrapService('refund-notifier', AppModule, withPublicChecks('refund-notifier', configurationSchema));
+await bootstrapService('fulfilment', AppModule, withPublicChecks('fulfilment', configurationSchema));

@@ -20,7 +20,7 @@ export const orderJourney = (seatIds: readonly string[]): Journey => ({
     { what: 'row', from: 8, to: 16.9, by: 'reservation-worker' },
     { what: 'offset-commit', at: 16.9, by: 'reservation-worker', partition: 3, offset: 1843 },
     { what: 'seat-map', from: 18.1, to: 18.4, by: 'seat-projector' },
-    { what: 'capture', from: 16.9, to: 312, by: 'refund-notifier' },
+    { what: 'capture', from: 16.9, to: 312, by: 'fulfilment' },
   ],
 });
 
@@ -37,7 +37,7 @@ const refundHops: Journey['hops'] = [
   { what: 'response', from: 4.7, to: 5.2, by: 'booking-api' },
   { what: 'row', from: 6, to: 13.8, by: 'reservation-worker' },
   { what: 'outbox', from: 13.8, to: 16.1, by: 'outbox-relay' },
-  { what: 'refund-notice', from: 16.1, to: 21, by: 'refund-notifier', partition: 1, offset: 212 },
-  { what: 'refund', from: 13.8, to: 140, by: 'refund-notifier' },
+  { what: 'refund-notice', from: 16.1, to: 21, by: 'fulfilment', partition: 1, offset: 212 },
+  { what: 'refund', from: 13.8, to: 140, by: 'fulfilment' },
   { what: 'seat-free', from: 21, to: 23.6, by: 'seat-projector' },
 ];

@@ -113,7 +113,7 @@ spec:
           labels: { severity: warning }
           annotations:
             summary: 'Refund requests could not be processed.'
-            description: 'The log of the fulfilment service (refund-notifier) names them.'
+            description: 'The log of the fulfilment service names them.'
         - alert: SeatlogLateRejections
           expr: sum(increase(seatlog_late_rejections_total[15m])) > 0
           labels: { severity: warning }

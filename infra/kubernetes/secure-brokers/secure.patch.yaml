@@ -14,7 +14,7 @@ spec:
           projected:
             sources: [{ secret: { name: broker-tls } }, { secret: { name: seatlog-cluster-ca-cert } }]
 ---
-# The set-up creates the users, for which it logs in with the certificate of the nodes.
+# Provisioning creates the users, for which it logs in with the certificate of the nodes.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -23,7 +23,7 @@ spec:
   template:
     spec:
       initContainers:
-        - name: set-up
+        - name: provision
           env:
             - { name: BROKERS, value: 'broker-0.broker:9094,broker-1.broker:9094,broker-2.broker:9094' }
             - { name: KAFKA_SECURITY_PROTOCOL, value: SSL }

@@ -81,14 +81,14 @@ spec:
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: refund-notifier
-  labels: { app.kubernetes.io/name: refund-notifier }
+  name: fulfilment
+  labels: { app.kubernetes.io/name: fulfilment }
 spec:
   selector:
-    matchLabels: { app.kubernetes.io/name: refund-notifier }
+    matchLabels: { app.kubernetes.io/name: fulfilment }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: refund-notifier }
+      labels: { app.kubernetes.io/name: fulfilment }
     spec:
       containers:
         - name: app

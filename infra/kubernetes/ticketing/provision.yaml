@@ -19,7 +19,7 @@ spec:
       serviceAccountName: provision
       initContainers:
         # Does what a manifest cannot say. The arguments are its steps, to which the overlays add.
-        - name: set-up
+        - name: provision
           image: seatlog-ticketing
           command: [node, apps/provision/src/kubernetes/main.ts]
           args: [replicas]
@@ -75,11 +75,11 @@ metadata:
 rules:
   - apiGroups: [apps]
     resources: [deployments]
-    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, refund-notifier]
+    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, fulfilment]
     verbs: [get]
   - apiGroups: [apps]
     resources: [deployments/scale]
-    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, refund-notifier]
+    resourceNames: [booking-api, reservation-worker, seat-projector, outbox-relay, fulfilment]
     verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

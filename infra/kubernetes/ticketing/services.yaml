@@ -73,8 +73,8 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: refund-notifier
+  name: fulfilment
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: { app.kubernetes.io/name: refund-notifier }
+    matchLabels: { app.kubernetes.io/name: fulfilment }

@@ -21,7 +21,7 @@ patches:
   - path: broker-names.patch.yaml
     target: { kind: Deployment, labelSelector: 'app.kubernetes.io/name notin (gateway,payment-simulator)' }
   - path: exceptions.patch.yaml
-  # The set-up generates the secret `ticketing`, unless PostgreSQL has started with an earlier one.
+  # Provisioning generates the secret `ticketing`, unless PostgreSQL has started with an earlier one.
   - target: { kind: Deployment, name: provision }
     patch: |
       - { op: add, path: /spec/template/spec/initContainers/0/args/-, value: secret }

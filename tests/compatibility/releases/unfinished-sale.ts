@@ -7,7 +7,7 @@ import type { Expected } from './archive.ts';
 import { EVENT, newSession, orderOf, placeOrder, send, untilStatus } from './shop-requests.ts';
 
 /** Services that are stopped with SIGSTOP. */
-export const PAUSED_SERVICES = ['refund-notifier', 'outbox-relay', 'reservation-worker'] as const;
+export const PAUSED_SERVICES = ['fulfilment', 'outbox-relay', 'reservation-worker'] as const;
 const QUEUED_BUYERS = 5;
 
 export async function leaveUnfinishedSale(
@@ -44,7 +44,7 @@ export async function leaveUnfinishedSale(
     await send(api + url, 'DELETE');
     statuses[url] = 'CANCELLED';
     if (service !== 'reservation-worker') await untilStatus(api + url, 'CANCELLED');
-    if (service === 'refund-notifier') await until('an empty outbox', async () => (await count('outbox')) === 0);
+    if (service === 'fulfilment') await until('an empty outbox', async () => (await count('outbox')) === 0);
   }
   await buy('unprocessed');
   return { accepted: { request, response }, statuses };

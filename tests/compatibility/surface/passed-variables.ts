@@ -18,7 +18,7 @@ const CHOSEN_BY_LAUNCHER = [
   /_(GROUP|FILE|FOLDER)$/,
   /^OWN_/,
 ];
-/** Only Compose sets these, to tell the set-up about the others. */
+/** Only Compose sets these, to tell provisioning about the others. */
 const INTERNAL = /^IGNORED_/;
 /** Both read these themselves, to use a server of the user instead of their own. */
 const SERVERS = ['BROKERS', 'DATABASE_URL', 'REDIS_URL'];
@@ -75,7 +75,7 @@ ${mapping([...services.keys()].map((service) => `*of-${service}`))}    ] }
 export function ignoredByCompose(): string {
   const chosen = [...variablesByService().values()].flat().filter(isChosen);
   const ignored = sorted([...chosen, ...WITHOUT_SCHEMA, ...OF_COMMANDS, ...brokerVariables()]);
-  return `# Tells the set-up which variables of the shell or of .env have no effect in Compose, so that it can log them.
+  return `# Tells provisioning which variables of the shell or of .env have no effect in Compose, so that it can log them.
 # Generated. Update with ${UPDATE_REFERENCE}
 IGNORED_VARIABLES="
 ${ignored.map((name) => `\${${name}:+${name}}\n`).join('')}"

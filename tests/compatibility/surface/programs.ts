@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import type { Command } from 'commander';
 import type { z } from 'zod';
-import { shopServices } from '@seatlog/contracts';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { repositoryFiles } from '../../../scripts/repository-files.ts';
 
@@ -88,7 +87,7 @@ export const programs: Readonly<Record<string, Program>> = {
 };
 
 /** Paths that deployments start. They cannot move without leaving a program behind. */
-export const PROVISIONING_PATHS = ['apps/provision/src/main.ts', 'apps/set-up/src/main.ts'];
+export const PROVISIONING_PATHS = ['apps/provision/src/main.ts'];
 
 /** The sources of the product. */
 export const sources: readonly { readonly file: string; readonly text: string }[] = repositoryFiles()
@@ -107,10 +106,9 @@ export interface EnvironmentSchema {
 
 /** By the name of the service. */
 export function configurationSchemas(): ReadonlyMap<string, EnvironmentSchema> {
-  const nameOf = (folder = ''): string => shopServices.find(({ app }) => app === folder)?.name ?? folder;
   const schemas = searchSources('export const configurationSchema').map((file) => {
     const { configurationSchema } = load(file) as { readonly configurationSchema: EnvironmentSchema };
-    return [nameOf(/([^/]+)\/src\//.exec(file)?.[1]), configurationSchema] as const;
+    return [/([^/]+)\/src\//.exec(file)?.[1] ?? '', configurationSchema] as const;
   });
   return new Map(schemas.sort(([a], [b]) => a.localeCompare(b)));
 }

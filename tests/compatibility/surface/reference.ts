@@ -121,7 +121,7 @@ export function variablesPage(): string {
   return page('Environment variables', [
     'Values follow the [rules of the command line](../cluster.md#the-command-line). Durations are in milliseconds unless they\nhave a unit. A service exits with 78 if a value is invalid.',
     '## Services',
-    'The demo passes these variables on from the shell, and Compose also from `.env`. Both choose addresses, groups, files and\nbroker configs themselves. If you set such a variable, the demo says at its start that it is ignored, and Compose says so\nin `docker compose logs set-up`. The demo does accept the [addresses of forwarded ports](../tour.md#on-another-machine).',
+    'The demo passes these variables on from the shell, and Compose also from `.env`. Both choose addresses, groups, files and\nbroker configs themselves. If you set such a variable, the demo says at its start that it is ignored, and Compose says so\nin `docker compose logs provision`. The demo does accept the [addresses of forwarded ports](../tour.md#on-another-machine).',
     'A default of – means that the variable is optional. The demo and Compose have other defaults for a few:\n`MAX_HELD_SEATS_PER_ADDRESS=48`, `MAX_SEATS_PER_SESSION=12` and `SEATLOG_LAB=true`.',
     ...table(['variable', 'default', 'services', 'meaning'], serviceRows()),
     '## Commands, brokers and tracing',

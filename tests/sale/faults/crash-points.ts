@@ -106,7 +106,7 @@ async function holdAtProvider({ stack, pause }: CrashPointContext, countSteps: s
 /** The provider executes the step, but fulfilment does not get the response. */
 async function holdAfterProvider({ stack, pause }: CrashPointContext, countSteps: string): Promise<void> {
   await untilStepInProgress(stack, countSteps);
-  pause('refund-notifier');
+  pause('fulfilment');
   await sleep(PROVIDER_LATENCY_MS);
 }
 

@@ -17,13 +17,13 @@ import { kill, restartVictim, type Victim } from './victims.ts';
 
 const orders = Number(process.env['CANCELLED_ORDERS'] ?? 200);
 const victims: readonly Victim[] = [
-  'refund-notifier',
+  'fulfilment',
   'outbox-relay',
   'reservation-worker',
   'payment-simulator',
   'broker',
   'postgres',
-  'refund-notifier',
+  'fulfilment',
 ];
 const RATE_LIMIT = 100;
 const PAYMENT_TIMEOUT_MS = 1000;
@@ -69,7 +69,7 @@ async function sell(eventId: string, journal: Journal): Promise<void> {
     GROUP_INSTANCE_ID: '',
     TOKEN_SECRET: 'a secret of thirty-two characters',
   };
-  const apps = ['booking-api', 'refund-notifier'] as const;
+  const apps = ['booking-api', 'fulfilment'] as const;
   await stack.configureProvider({ rateLimit: 0 });
   const others = await Promise.all(apps.map((app) => stack.startAnother(app, `${app}-unlimited`, unlimited)));
   const buy = buyersOf(eventId, others[0]?.url ?? stack.endpoints.bookingApiUrl, journal);
@@ -163,8 +163,8 @@ async function openShop() {
 
 it('P13: negative control: without a capture, the audit fails', { tags: 'long' }, async () => {
   const { buy } = await openShop();
-  stack.process('refund-notifier').kill('SIGSTOP');
-  onTestFinished(() => void stack.process('refund-notifier').kill('SIGCONT'));
+  stack.process('fulfilment').kill('SIGSTOP');
+  onTestFinished(() => void stack.process('fulfilment').kill('SIGCONT'));
   const { orderId } = await buy();
   const confirmed = `SELECT count(*) FROM orders WHERE id = $1 AND status = 'CONFIRMED'`;
   await until('the confirmation', async () => (await stack.queryNumber(confirmed, [orderId])) === 1);

@@ -13,13 +13,13 @@ import { kill, restartVictim, type Victim } from './victims.ts';
 
 const orders = Number(process.env['MOVED_ORDERS'] ?? 200);
 const faults: readonly (Victim | 'mail-server')[] = [
-  'refund-notifier',
+  'fulfilment',
   'outbox-relay',
   'mail-server',
   'reservation-worker',
   'postgres',
   'broker',
-  'refund-notifier',
+  'fulfilment',
 ];
 /** Their orders are in the log when the event moves. */
 const UNREAD_ORDERS = 20;

@@ -45,7 +45,7 @@ export async function reconcileWithProvider(stack: SaleStack): Promise<boolean> 
     return violations.every(({ rule }) => rule !== 'money-differs' && rule !== 'dispute-unnoticed');
   };
   if (await addsUp()) return false;
-  const fulfilment = stack.process('refund-notifier');
+  const fulfilment = stack.process('fulfilment');
   fulfilment.kill('SIGTERM');
   await fulfilment.exited;
   await fulfilment.restart();

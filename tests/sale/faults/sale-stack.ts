@@ -9,7 +9,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reservationEvents } from '@seatlog/booking';
-import { appOf } from '@seatlog/contracts';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import {
   type AppServer,
@@ -32,7 +31,7 @@ import {
   waitUntilIdle,
 } from '@seatlog/audit';
 
-const apps = ['booking-api', 'reservation-worker', 'outbox-relay', 'refund-notifier'] as const;
+const apps = ['booking-api', 'reservation-worker', 'outbox-relay', 'fulfilment'] as const;
 export type AppName = (typeof apps)[number];
 export type ProcessName =
   | AppName
@@ -131,7 +130,7 @@ export class SaleStack implements AsyncDisposable {
     const { databaseUrl, redisUrl, brokers, paymentSimulatorUrl: PAYMENT_SIMULATOR_URL = '' } = this.endpoints;
     const services = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, BROKERS: brokers, PAYMENT_SIMULATOR_URL };
     const server = await startApp({
-      app: appOf(app),
+      app,
       name,
       machine,
       dataDirectory: this.dataDirectory,
@@ -234,7 +233,7 @@ export class SaleStack implements AsyncDisposable {
     await waitUntilIdle(this.endpoints);
     const report = await auditStrictly();
     if (report.ok) return report;
-    await this.startAnother('refund-notifier', 'refund-notifier-2', overrides);
+    await this.startAnother('fulfilment', 'fulfilment-2', overrides);
     return until('a clean audit', async () => {
       await waitUntilIdle(this.endpoints);
       const later = await auditStrictly();

@@ -61,7 +61,7 @@ it('T24: a worker and a fulfilment that cannot reach PostgreSQL hand their parti
   // The relay gives these two processes a port of their own.
   using link = await startRelay('127.0.0.1', [stack.endpoints.databaseUrl]);
   const url = Object.assign(new URL(stack.endpoints.databaseUrl), { host: link.address });
-  const twins = (['reservation-worker', 'refund-notifier'] as const).map(async (app) => {
+  const twins = (['reservation-worker', 'fulfilment'] as const).map(async (app) => {
     const twin = await stack.startAnother(app, `${app}-cut-off`, { DATABASE_URL: url.href });
     onTestFinished(() => twin.stop());
   });

@@ -255,7 +255,7 @@ describe('F71: SIGTERM under load', { tags: 'long' }, () => {
     await until('contests', () => sale.taken >= LOSERS / 4, { abortReason });
     await terminate('reservation-worker');
     await until('cancellations', () => sale.cancelling > 0, { abortReason });
-    await Promise.all([terminate('outbox-relay'), terminate('refund-notifier'), terminate('broker-1')]);
+    await Promise.all([terminate('outbox-relay'), terminate('fulfilment'), terminate('broker-1')]);
     await sale.finished;
     await expectNoViolations(sale);
     expect(sale.failures).toEqual([]);

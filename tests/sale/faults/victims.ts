@@ -28,7 +28,7 @@ const plans = {
   'reservation-worker': { ...defaults, label: 'the worker', rule: 'F65', process: 'reservation-worker' },
   'booking-api': { ...defaults, label: 'the booking API', rule: 'F64', process: 'booking-api' },
   'outbox-relay': { ...defaults, label: 'the relay', rule: 'F66', process: 'outbox-relay' },
-  'refund-notifier': { ...defaults, label: 'the fulfilment service', rule: 'T6', process: 'refund-notifier' },
+  fulfilment: { ...defaults, label: 'the fulfilment service', rule: 'T6', process: 'fulfilment' },
   'payment-simulator': { ...defaults, label: 'the payment provider', rule: 'P13', process: 'payment-simulator' },
   'seat-projector': { ...defaults, label: 'the seat projector', rule: 'W12', process: 'seat-projector' },
   'event-statistics': { ...defaults, label: 'the statistics service', rule: 'T12', process: 'event-statistics' },

@@ -29,7 +29,7 @@ it('T15: keeps the shop closed until the database is current, and keeps its verd
   for (const [found, result, closure] of [
     [null, 'unknown', /not been compared/],
     [verdict('restored', 2), 'behind', /3 records are left/],
-    [verdict('replaying'), 'behind', /waits for refund-notifier/],
+    [verdict('replaying'), 'behind', /waits for fulfilment/],
     [verdict('replaying', 2, 3), 'behind', /seatlog recover/],
     [null, 'unknown', /seatlog recover/],
     [verdict('current'), 'current', /^open$/],

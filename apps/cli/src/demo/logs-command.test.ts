@@ -29,7 +29,5 @@ describe('seatlog logs', () => {
     stop.abort();
     expect((await following).stdout).toBe('14:00:01 worker INFO  started\n14:00:03 worker INFO  stopped\n');
     expect((await runSeatlog(['logs', 'mail', '--data', data])).stderr).toContain('use api, worker');
-    log('refund-notifier', 4, { msg: 'captured' });
-    expect((await runSeatlog(['logs', 'fulfilment', '--data', data])).stdout).toContain('captured');
   });
 });

@@ -2,7 +2,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { appOf } from '@seatlog/contracts';
 import { demoFolders, FileTail, formatLogEntry, parseLogLine } from '@seatlog/demo';
 import { callerPath } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
@@ -25,7 +24,7 @@ export async function runLogs(context: Context, service: string, { follow, lines
     throw new OperationError(`there are no logs in ${candidates.join(' or ')}`, 'start seatlog demo, or use --data');
   const allNames = (): readonly string[] => readdirSync(folder).flatMap((file) => /^(.+)\.log$/.exec(file)?.[1] ?? []);
   const wanted = service.trim().toLowerCase();
-  const names = (): readonly string[] => allNames().filter((name) => name.includes(wanted) || appOf(name) === wanted);
+  const names = (): readonly string[] => allNames().filter((name) => name.includes(wanted));
   if (names().length === 0) throw new UsageError(`no log is named ${service}`, `use ${allNames().join(', ')}`);
 
   const tails = new Map<string, FileTail>();

@@ -31,12 +31,12 @@ it('T20: doctor warns of a dead letter and fails for a stall, each with its reco
     sinceMs: 70_000,
     reason: 'it waits for the replay of the log',
   };
-  await new StuckWorkRepository(stored.database).announceStalls('refund-notifier', [waiting, stall], 3_600_000);
+  await new StuckWorkRepository(stored.database).announceStalls('fulfilment', [waiting, stall], 3_600_000);
   const stuck = await doctor();
   expect(stuck.stdout).not.toContain(waiting.reason);
   expect(stuck).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/✗ refund-notifier: replay of refunds .* at offset 1\n.*seatlog recover/),
+    stdout: expect.stringMatching(/✗ fulfilment: replay of refunds .* at offset 1\n.*seatlog recover/),
   });
 });
 

@@ -109,7 +109,7 @@ async function follow(context: Context, read: () => Promise<CancellationProgress
     if (performance.now() - shown.at > STALLED_AFTER_MS) {
       shown.at = Infinity;
       context.note(
-        '\nNo progress. Refunds can be pending for days; otherwise check refund-notifier, outbox-relay and the provider. Ctrl-C does not stop the refunds.',
+        '\nNo progress. Refunds can be pending for days; otherwise check fulfilment, outbox-relay and the provider. Ctrl-C does not stop the refunds.',
       );
     }
     await systemSleep(POLL_MS, signal);

@@ -171,7 +171,7 @@ function waitingFor({ pending, behind, lostTopics }: Findings): { text: string; 
     const left = `${counted(count, 'record')} ${isOrAre(count)} left`;
     return { text: count > 0 ? left : `Waiting for the replay of ${services}`, services };
   }
-  const services = 'reservation-worker, refund-notifier';
+  const services = 'reservation-worker, fulfilment';
   if (lostTopics.length > 0) return { text: 'Waiting for the repair of the lost records', services };
   return { text: 'Waiting for the seats in Redis', services: 'booking-api' };
 }

@@ -48,7 +48,7 @@ export function orderJourney({ timing, reservations, payment, replicas = [], sea
   if (seatMapAt !== null) hops.push({ what: 'seat-map', at: seatMapAt - start, by: 'seat-projector' });
   const capturedAt = payment?.status === 'CAPTURED' ? payment.settledAt : null;
   if (capturedAt !== null && payment?.amount !== 0) {
-    hops.push({ what: 'capture', from: recordedAt - start, to: capturedAt.getTime() - start, by: 'refund-notifier' });
+    hops.push({ what: 'capture', from: recordedAt - start, to: capturedAt.getTime() - start, by: 'fulfilment' });
   }
   return toJourney(
     recordsOf(reservations),
@@ -70,7 +70,7 @@ export function refundJourney({ timing, reservations, payment, cancellation, sea
   const refunded = reservations.flatMap(({ refundedAt }) => refundedAt ?? []);
   const isRefunded = refunded.length === reservations.length;
   if (isRefunded) {
-    hops.push({ what: 'refund-notice', from: endedAt - start, to: latest(refunded) - start, by: 'refund-notifier' });
+    hops.push({ what: 'refund-notice', from: endedAt - start, to: latest(refunded) - start, by: 'fulfilment' });
   }
   // The seats of a rejected order are not freed, because another order has them.
   const isRejected = cancellation.length === 0;
@@ -79,7 +79,7 @@ export function refundJourney({ timing, reservations, payment, cancellation, sea
   }
   const returned = returnOf(payment, reservations);
   if (returned !== null) {
-    hops.push({ what: returned.what, from: endedAt - start, to: returned.at - start, by: 'refund-notifier' });
+    hops.push({ what: returned.what, from: endedAt - start, to: returned.at - start, by: 'fulfilment' });
   }
   const isComplete = isRefunded && returned !== null && (isRejected || seatMapAt !== null);
   const records = isRejected ? recordsOf(reservations) : cancellation;

@@ -77,7 +77,7 @@ export class AuditController {
   async #withoutRefundsInLog(seatIds: readonly string[]): Promise<readonly string[]> {
     if (seatIds.length === 0) return [];
     const lags = await this.lags.read(peerTimeout(LAG_TIMEOUT_MS));
-    if (lags.some(({ service, records }) => service === 'refund-notifier' && records.some((lag) => lag > 0))) return [];
+    if (lags.some(({ service, records }) => service === 'fulfilment' && records.some((lag) => lag > 0))) return [];
     // The fulfilment service may have caught up since the first query.
     const candidates = new Set(seatIds);
     return (await this.#rows.of(new Set(seatIds.map(eventIdOf)))).missingRefunds.filter((seatId) =>

@@ -5,7 +5,7 @@ import type { StagedProcess } from '../staged-process.ts';
 /** Of the container itself. A `paused` one does not respond. */
 export type Presence = 'running' | 'paused' | 'down';
 
-/** Unlike `restart`, `start` would run the set-up again, and wait for all other services. */
+/** Unlike `restart`, `start` would run provisioning again, and wait for all other services. */
 const VERBS = { pause: 'pause', resume: 'unpause', kill: 'kill', stop: 'stop', start: 'restart' } as const;
 
 /** A container of Compose. If it has a stagehand, the stage can control its program. Otherwise it only watches. */

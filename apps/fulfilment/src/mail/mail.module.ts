@@ -26,7 +26,7 @@ export class MailModule {
 
   /** Reads the environment itself, because a consumer joins its group as soon as it is a provider. */
   static fromEnvironment(): DynamicModule {
-    const { SEND_MAIL, REDIS_URL, TOKEN_SECRET, SHOP_URL } = readConfigurationOrExit('refund-notifier', mailSchema);
+    const { SEND_MAIL, REDIS_URL, TOKEN_SECRET, SHOP_URL } = readConfigurationOrExit('fulfilment', mailSchema);
     const needed = SEND_MAIL ? Object.entries({ REDIS_URL, TOKEN_SECRET, SHOP_URL }) : [];
     const missing = needed.filter(([, value]) => value === undefined).map(([name]) => name);
     const services =

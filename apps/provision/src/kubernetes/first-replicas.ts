@@ -1,7 +1,7 @@
 import type { KubernetesApi } from './kubernetes-api.ts';
 
 /** Each order needs these services, so each has a second pod that works on when the first one or its node is lost. */
-const SERVICES = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'refund-notifier'];
+const SERVICES = ['booking-api', 'reservation-worker', 'seat-projector', 'outbox-relay', 'fulfilment'];
 
 interface Deployment {
   readonly metadata: {

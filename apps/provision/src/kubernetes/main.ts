@@ -34,8 +34,8 @@ try {
     await setFirstReplicas(api).catch((error: unknown) => logger.warn({ error }, 'some services have only one pod'));
   }
   if (steps.includes('users')) await createUsers();
-  logger.info({ steps }, 'set-up is done');
+  logger.info({ steps }, 'the cluster is prepared');
 } catch (error) {
-  logger.fatal({ error }, 'set-up failed');
+  logger.fatal({ error }, 'failed to prepare the cluster');
   process.exitCode = 1;
 }

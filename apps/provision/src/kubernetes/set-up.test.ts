@@ -38,7 +38,7 @@ it.for<[string, number, string, object, number]>([
       { manager: 'kube-controller-manager', fieldsV1: { 'f:status': { 'f:replicas': {} } } },
     ],
   };
-  const names = ['seat-projector', 'outbox-relay', 'refund-notifier'];
+  const names = ['seat-projector', 'outbox-relay', 'fulfilment'];
   const { api, objects } = cluster(
     Object.fromEntries(names.map((name) => [`deployments/${name}`, { metadata, spec: { replicas } }])),
   );

@@ -18,10 +18,8 @@ export interface TopicReader {
 }
 
 export interface ShopService {
-  /** Of the process, the container, the deployment and the Kafka user. */
+  /** Of its folder in apps/, its process, its container and its deployment. */
   readonly name: string;
-  /** Its folder in apps/, if that has another name. */
-  readonly app?: string;
   readonly reads?: readonly TopicReader[];
   readonly writes?: readonly string[];
 }
@@ -42,8 +40,7 @@ export const shopServices: readonly ShopService[] = [
   },
   { name: 'outbox-relay', writes: ['payment-events', 'refund-events', 'reservation-events', 'shop-changes'] },
   {
-    name: 'refund-notifier',
-    app: 'fulfilment',
+    name: 'fulfilment',
     reads: [
       { topic: 'refund-events', group: 'refund-notifier', position: 'refunds' },
       { topic: 'payment-events', group: 'payments', position: 'payments', isOptional: true },
@@ -76,11 +73,6 @@ export const shopServices: readonly ShopService[] = [
   // It can read any topic.
   { name: 'console' },
 ];
-
-/** Returns the folder in apps/ from which a service runs. */
-export function appOf(service: string): string {
-  return shopServices.find(({ name }) => name === service)?.app ?? service;
-}
 
 /** Every consumer group, once for each of its topics. */
 export const shopGroups = shopServices.flatMap(({ name: service, reads = [] }) =>

@@ -42,6 +42,6 @@ it.runIf(existsSync('/proc/self/autogroup'))('lowers the share of old and new co
 
 it('gives the least to a service that no buyer waits for', async () => {
   const fulfilment = server();
-  await favourApi(new Map([['refund-notifier', fulfilment]]));
+  await favourApi(new Map([['fulfilment', fulfilment]]));
   expect(getPriority(fulfilment.pid)).toBe(Math.max(8, getPriority()));
 });

@@ -11,7 +11,7 @@ const FAVOURED = new Set(['booking-api', 'redis', 'payment-simulator', 'seat-pro
 /** A third of the API's share. At 10, the API accepts more orders, but their confirmations fall behind by seconds. */
 const NICE = 5;
 /** No buyer waits for these, so they get a sixth. With less, mails fall behind on a slow machine even without a crowd. */
-const GIVING_WAY = new Set(['outbox-relay', 'refund-notifier', 'event-statistics', 'console']);
+const GIVING_WAY = new Set(['outbox-relay', 'fulfilment', 'event-statistics', 'console']);
 const NICE_WHEN_GIVING_WAY = 8;
 /** Linux lets users change the priority of one group of processes per 100 ms. */
 const GROUP_PAUSE_MS = 110;

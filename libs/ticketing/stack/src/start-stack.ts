@@ -11,7 +11,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { appOf, shopServices } from '@seatlog/contracts';
+import { shopServices } from '@seatlog/contracts';
 import type { Simulated } from '@seatlog/view-contracts';
 import {
   adoptExternalCluster,
@@ -262,15 +262,14 @@ class StackStarter {
       const name = index === 0 ? service : `${service}-${index + 1}`;
       const options = {
         ...this.#child(service === 'booking-api' ? apis.ports[index] : ports[service]),
-        app: appOf(service),
+        app: service,
         name,
         // On a machine with few cores, the warm-up of each API slows down the start of all apps.
         deadlineFactor: apis.ports.length,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
         environment: { GROUP_INSTANCE_ID: name, ...environment, ...ofService[service] },
       };
-      // A step has the name that the manual uses. The process and its log keep their released name.
-      const server = await this.#step(name.replace(service, options.app), () => startApp(options));
+      const server = await this.#step(name, () => startApp(options));
       this.#parts.add(server.process, service === 'booking-api' ? STOP_RANK.api : STOP_RANK.app);
       return [name, server.url];
     };

@@ -94,7 +94,7 @@ function processNames({ apis, brokers, workers, web, provider }: Settings): read
     ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
     ...instanceNames('reservation-worker', workers),
     ...instanceNames('booking-api', apis),
-    ...['outbox-relay', 'refund-notifier', 'postgres', 'redis'],
+    ...['outbox-relay', 'fulfilment', 'postgres', 'redis'],
     ...(provider === 'simulated' ? ['payment-simulator'] : []),
     ...(web === 'on' ? ['seat-projector', 'console'] : []),
   ];

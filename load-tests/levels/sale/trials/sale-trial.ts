@@ -54,7 +54,7 @@ const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
 const CROWD_SESSIONS = 50;
 /** These give way to the orders of a spike. Waiting for their backlog after each turn would take longer than the turns. */
-const BACKGROUND_SERVICES = ['refund-notifier', 'event-statistics', 'console'];
+const BACKGROUND_SERVICES = ['fulfilment', 'event-statistics', 'console'];
 
 export class SaleTrial implements Trial {
   readonly #resources = new AsyncDisposableStack();

@@ -168,7 +168,7 @@ export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
 }
 
 /** No order waits for these, so only the audit can show their damage. */
-const UNNOTICED = /^(outbox-relay|refund-notifier|seat-projector|console|add-partitions|stop-leader|kill-controller)$/;
+const UNNOTICED = /^(outbox-relay|fulfilment|seat-projector|console|add-partitions|stop-leader|kill-controller)$/;
 
 interface Sale {
   readonly beganAt: number;

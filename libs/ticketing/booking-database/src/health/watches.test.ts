@@ -28,9 +28,9 @@ async function start(service: string, TOKEN_SECRET: string, ...FORMER_TOKEN_SECR
 }
 
 it('T18: services notice different secrets, but not the steps of a rotation', async () => {
-  const [api, fulfilment] = [await start('booking-api', OLD), await start('refund-notifier', NEW)];
+  const [api, fulfilment] = [await start('booking-api', OLD), await start('fulfilment', NEW)];
   expect([await api.watch.isShared(), await fulfilment.watch.isShared()]).toEqual([false, false]);
-  expect(api.log.join()).toMatch(/refund-notifier.*different token secrets.*FORMER_TOKEN_SECRETS/);
+  expect(api.log.join()).toMatch(/fulfilment.*different token secrets.*FORMER_TOKEN_SECRETS/);
   expect(api.log.join()).not.toMatch(/oooo|nnnn/);
   expect(await fulfilment.registry.metrics()).toContain('seatlog_token_secret_mismatches 1');
 

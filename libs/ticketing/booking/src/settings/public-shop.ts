@@ -3,7 +3,7 @@
  * `seatlog doctor` prints all checks.
  */
 
-export type PublicService = 'booking-api' | 'console' | 'refund-notifier' | 'provision';
+export type PublicService = 'booking-api' | 'console' | 'fulfilment' | 'provision';
 
 /** The switch sets these variables, unless the operator does. */
 export const PUBLIC_DEFAULTS = {
@@ -108,7 +108,7 @@ export const SETTING_CHECKS: readonly PublicCheck[] = [
   },
   {
     title: 'mails are limited per recipient and per address',
-    services: ['refund-notifier'],
+    services: ['fulfilment'],
     find: (settings) => limitsOff(MAIL_LIMITS, settings),
   },
   {
