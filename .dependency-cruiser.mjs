@@ -19,7 +19,7 @@ const groups = {
 /** Folders of `load-tests` that each of them may import. `lab.ts` joins the engine with the levels and the reports. */
 const labLayers = {
   engine: [],
-  levels: ['engine', 'deprecated'],
+  levels: ['engine'],
   report: ['engine'],
   'capacity-planner': ['engine', 'levels', 'lab'],
   server: ['engine', 'levels', 'report', 'lab'],

@@ -42,7 +42,6 @@ export { levelOf, mergeShards, planRun, runLab, thresholdNames } from './lab.ts'
 export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
 export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
 export { serveLab } from './server/serve-lab.ts';
-export { auditOutput, drillOutput, formerSpikeKeys, withFormerRules } from './deprecated.ts';
 export { markdownTable, markdownText } from './report/tables.ts';
 export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
 export {

@@ -1,6 +1,6 @@
 // @module-tag long
 /**
- * Drills for CI. `DRILL_SEED=n` changes the faults; `npm run drill -- --help` shows how to run longer drills. If a
+ * Drills for CI. `DRILL_SEED=n` changes the faults; `npx seatlog lab drill --help` shows how to run longer drills. If a
  * drill fails, its data and logs are kept, and the error contains their folder and the seed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -8,10 +8,10 @@ import { BrokerOnDisk, brokerCommand } from './storage/broker-on-disk.ts';
 
 const seatlog = (...parameters: readonly string[]) => runCommand('apps/cli/src/main.ts', parameters);
 
-describe('seatlog lab replay', () => {
+describe('seatlog lab scenario', () => {
   it('prints an experiment step by step, checks it, and leaves no processes behind', { tags: 'long' }, async () => {
     const data = isolateLab();
-    const { code, output, lastLine } = await seatlog('lab', 'replay', 'min-isr', '--json', '--data', data);
+    const { code, output, lastLine } = await seatlog('lab', 'scenario', 'min-isr', '--json', '--data', data);
     expect(code, output).toBe(0);
     const steps = output.split('\n').filter((line) => line.startsWith('=== '));
     expect(steps.map((line) => line.slice(0, 6))).toEqual(['=== 1.', '=== 2.', '=== 3.', '=== 4.', '=== 5.', '=== Ve']);
@@ -25,7 +25,7 @@ describe('seatlog lab replay', () => {
   });
 
   it('rejects an unknown experiment', async () => {
-    const { code, output } = await seatlog('lab', 'replay', 'nothing');
+    const { code, output } = await seatlog('lab', 'scenario', 'nothing');
     expect(code).toBe(2);
     expect(output).toContain('Available experiments: stopped-follower, min-isr, lost-acks1, too-slow');
   });

@@ -20,7 +20,7 @@ import { processesOf } from '../processes-of.ts';
 it('a spike accounts for every arrival, passes the audit, and leaves a report but no process', async () => {
   const folder = isolateLab();
   const line =
-    'lab spike --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --no-build';
+    'load --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --no-build';
   const command = await runCommand('apps/cli/src/main.ts', line.split(' '));
   expect(command.code, command.output).toBe(0);
   expect(command.output).toMatch(/3 s {2}offered .*✓ audit passed/s);
@@ -34,17 +34,8 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   // The audit includes the warm-up and the opening orders.
   expect(verdict.lost?.examined).toBeGreaterThan(counts.acked);
 
-  // The keys of the first release.
-  const result = command.parseResult() as { readonly file: string; readonly counts: { readonly seats: number } };
-  expect(result).toMatchObject({
-    settings: { rate: 20, partitions: 4, seats: 200, seed: 7, acks: 'all', mix: { popular: 0.5 } },
-    counts: { accepted: counts.acked },
-    latencyMs: { accept: { count: counts.acked }, refuse: { count: refused }, startDelay: { count: counts.started } },
-    audit: { ok: true, violations: [] },
-    offeredPerSecond: 20,
-    atRest: true,
-  });
-  expect(result.counts.seats).toBeGreaterThan(counts.acked);
+  const result = command.parseResult() as { readonly file: string };
+  expect(result).toMatchObject({ ok: true, seed: 7, violations: [], orders: { accepted: counts.acked, lost: 0 } });
   expect(JSON.parse(readFileSync(result.file, 'utf8'))).toEqual(result);
 
   expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('No order was lost');

@@ -1,5 +1,5 @@
 /** Parsers of option values. Commander passes the previous result when an option is repeated. */
-import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { type CommandUnknownOpts, InvalidArgumentError } from '@commander-js/extra-typings';
 import {
   InputError,
   inputAt,
@@ -86,14 +86,6 @@ function splitKeyValue(text: string): KeyValue {
   const separator = text.indexOf('=');
   if (separator < 1) throw new InvalidArgumentError('Expected name=value.');
   return [trimSpaces(text.slice(0, separator)), text.slice(separator + 1)];
-}
-
-/** Adds an unlisted `--no-x` for each switch `--x`, and the reverse, for commands whose releases accepted both. */
-export function acceptOpposites(command: CommandUnknownOpts): void {
-  for (const option of command.options.filter(({ required }) => !required)) {
-    const name = option.name().replace(/^no-/, '');
-    command.addOption(new Option(option.negate ? `--${name}` : `--no-${name}`).default(option.negate).hideHelp());
-  }
 }
 
 /** Returns the arguments after the name of a command that is running. */

@@ -76,7 +76,7 @@ const STANDALONE: ReadonlySet<string | undefined> = new Set([
 
 /** Runs the `seatlog` command and returns its exit code. */
 export async function seatlog(typed: readonly string[], terminal: Terminal): Promise<number> {
-  const current = withCurrentCommandName(typed);
+  const current = withConfigsAsValues(typed);
   const program = createProgram(terminal);
   await using context = new Context(terminal, () => program.opts());
   await addCommands(program, context, current.includes('lab') || current.includes('completion'));
@@ -145,14 +145,10 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
   }
 }
 
-/** `load` and `lab` were one command, in which the load test had the name `spike`. */
-function withCurrentCommandName(args: readonly string[]): readonly string[] {
-  const [name, action = '--help', ...rest] = args;
-  if (name !== 'load' && name !== 'lab') return args;
-  if (action === 'spike') return ['load', ...rest];
-  if (name === 'load' && (action === 'merge' || action === 'compare')) return args;
-  if (action !== 'run') return [action.startsWith('-') ? name : 'lab', action, ...rest];
-  // `--topic.name value` is `--topic name=value`, as in a matrix file.
+/** For `lab run`, `--topic.name value` is `--topic name=value`, as in a matrix file. */
+function withConfigsAsValues(args: readonly string[]): readonly string[] {
+  const [name, action, ...rest] = args;
+  if (name !== 'lab' || action !== 'run') return args;
   const words: string[] = [];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, flag, config = ''] = /^(--topic|--broker)\.(.+)/s.exec(word) ?? [];

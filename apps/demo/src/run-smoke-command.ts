@@ -6,7 +6,6 @@ import { createClusterSecurity, layoutDirectory, print } from '@seatlog/local-st
 import { demoEvent } from '@seatlog/provisioning';
 import { externalServices, printProgress, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { abortable, CommandError } from '@seatlog/runtime';
-import { smokeOutput } from './deprecated.ts';
 import type { DemoOptions } from './run-demo.ts';
 import { serviceSettings } from './settings.ts';
 import { killLeader } from './smoke/leader-kill.ts';
@@ -63,7 +62,7 @@ async function runOnNewStack(
   }
   for (const failure of summary.failures) print(`  ✗ ${failure}`);
   for (const { rule, message } of summary.violations) print(`  ✗ ${rule}: ${message}`);
-  print(JSON.stringify(smokeOutput(summary)));
+  print(JSON.stringify(summary));
   return summary.ok ? 0 : 1;
 }
 

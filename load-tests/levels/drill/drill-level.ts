@@ -1,6 +1,5 @@
 import { type DrillFaultType, families, familiesOfOneNode, faultTypesOf } from '../faults/index.ts';
 import { CommandError } from '@seatlog/runtime';
-import { currentFaultName } from '../../deprecated.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { Drill, type DrillSettings } from './drill.ts';
@@ -47,7 +46,7 @@ export function drillSettings(settings: Settings, seed: number): DrillSettings {
 function faultTypes({ fault, brokers }: Settings): readonly DrillFaultType[] {
   const possible = brokers === 1 ? familiesOfOneNode : families;
   return (fault === 'random' ? possible : fault.split('+')).flatMap((name) => {
-    const types = faultTypesOf(currentFaultName(name), possible);
+    const types = faultTypesOf(name, possible);
     if (types.length > 0) return types;
     throw new CommandError(`Unknown fault ${name}. Available with ${brokers} broker(s): ${possible.join(', ')}`);
   });

@@ -9,7 +9,6 @@ import { type AuditReport, auditShop, readJournal, rules } from '@seatlog/audit'
 import { formatMoney } from '@seatlog/booking';
 import { readEvents } from '@seatlog/booking-database';
 import { withoutGhostBuyers } from '@seatlog/demo';
-import { auditOutput } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
 import { performanceName } from '@seatlog/seating-plans';
 import type { Context } from '../context.ts';
@@ -97,9 +96,7 @@ export async function auditEndpoints(
   // By default, V8 lets the heap grow to four times the live data, so it would keep the facts of audited events.
   setFlagsFromString('--heap-growing-percent=30');
   const report = await withoutGhostBuyers(endpoints, () => auditShop(endpoints, options));
-  const text = json
-    ? JSON.stringify(auditOutput(report))
-    : formatReport(report, await readNames(endpoints.databaseUrl));
+  const text = json ? JSON.stringify(report) : formatReport(report, await readNames(endpoints.databaseUrl));
   await context.write(`${text}\n`);
   return report.ok ? 0 : 1;
 }

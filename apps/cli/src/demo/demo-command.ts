@@ -1,7 +1,7 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { inputAt } from '@seatlog/runtime';
 import type { TicketingOptions } from '@seatlog/ticketing-stack';
-import { acceptOpposites, integer, latency, repeated } from '../arguments.ts';
+import { integer, latency, repeated } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 import { harmNames } from '../recovery/backup-commands.ts';
@@ -11,7 +11,7 @@ If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a n
 DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.`;
 
 export function addDemoCommand(program: CommandUnknownOpts, context: Context): void {
-  const command = program
+  program
     .command('demo')
     .description('run the ticket shop on this machine until Ctrl-C')
     .option('--event <file>', 'also sell this event; a file or a folder of them (repeatable)', repeated)
@@ -91,7 +91,6 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       const options = { ...flags, restore, ownEvents, simulated, secure, fresh, workers: Math.max(1, flags.workers) };
       context.exitCode = await (smoke ? runSmokeCommand : runDemo)(options, signal);
     });
-  acceptOpposites(command);
 }
 
 function restoreOf(

@@ -1,13 +1,5 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import {
-  commandLine,
-  drillOutput,
-  type DrillReport,
-  faultFamilies,
-  parseMatrix,
-  type Plan,
-  planRun,
-} from '@seatlog/load-tests';
+import { commandLine, type DrillReport, faultFamilies, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
 import { CommandError, inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
@@ -52,7 +44,7 @@ export function addDrillCommand(lab: CommandUnknownOpts, context: Context): void
     for (const report of reports as DrillReport[]) {
       for (const failure of report.failures) context.print(`  ✗ ${failure}\n`);
       for (const { type, message } of report.anomalies) context.print(`  ✗ ${type}: ${message}\n`);
-      context.print(`${JSON.stringify(drillOutput(report, path))}\n`);
+      context.print(`${JSON.stringify({ ...report, folder: path })}\n`);
     }
   });
 }

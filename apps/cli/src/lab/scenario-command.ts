@@ -25,7 +25,6 @@ is as expected, 1 if it is not, 2 if the experiment could not run.`;
 export function addScenarioCommand(lab: CommandUnknownOpts, context: Context): void {
   const command = lab
     .command('scenario')
-    .alias('replay')
     .description('run a replication experiment and explain each step')
     .argument('<experiment>')
     .option('--pace <n>', 'multiply the waiting times by 0.1 to 10, down to what the brokers need (default: 1)')

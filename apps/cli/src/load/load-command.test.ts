@@ -37,8 +37,8 @@ it('a spike is one attempt with the settings of its flags', () => {
 
 it.each([
   ['load --rate 5', "required option '--seconds"],
-  ['load spike --rate 5 --seconds 5 --kill redis', 'such as broker-1@4'],
-  ['lab spike --rate 5 --seconds 5 --keep-alive --no-web --profile rush', 'one of constant, spike, opening-rush'],
+  ['load --rate 5 --seconds 5 --kill redis', 'such as broker-1@4'],
+  ['load --rate 5 --seconds 5 --profile rush', 'one of constant, spike, opening-rush'],
 ])('%s is rejected', async (line, message) => {
   expect(await runSeatlog(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });

@@ -1,6 +1,6 @@
 import { type Command, type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { bareValue, inputAt, parseBaseUrl } from '@seatlog/runtime';
-import { acceptOpposites, decimal, integer, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
+import { decimal, integer, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 
@@ -36,7 +36,6 @@ export function addLoadCommand(program: CommandUnknownOpts, context: Context): v
     const target = options.target ?? defaultTarget(context);
     context.exitCode = await runLoad(context, { ...options, ...(target && { target }) }, typedArguments(command));
   });
-  acceptOpposites(command);
   const merge = command.enablePositionalOptions().command('merge');
   addOutputOptions(merge.description('make one report and one audit of the shards of a load test'))
     .argument('<folders...>', 'the folder of each shard')

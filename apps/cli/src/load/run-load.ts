@@ -9,7 +9,6 @@ import {
   ExitCode,
   exitCodeOf,
   findRun,
-  formerSpikeKeys,
   headline,
   judgeThresholds,
   junitReport,
@@ -28,7 +27,6 @@ import {
   ticketingLevel,
   writeReports,
 } from '@seatlog/load-tests';
-import { externalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { secondText } from '../lab/live-view.ts';
 import { printOutcome } from './compare-loads.ts';
@@ -141,8 +139,7 @@ async function printResultAfter(
     if (errors.length > 0) throw errors[0];
     return null;
   }
-  const hasOwnShop = summary.plan.load?.target === undefined && attempt.details !== undefined;
-  const result = (hasOwnShop ? spikeOutput : loadOutput)(folder, summary, attempt);
+  const result = loadOutput(folder, summary, attempt);
   const json = (): string =>
     JSON.stringify(
       errors.length === 0 ? result : { ...result, ok: false, exitCode: ExitCode.NO_RESULT },
@@ -211,15 +208,4 @@ function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
 function valueOutput({ plan }: RunSummary, { cell, attempts }: RunSummary['cells'][number]) {
   const { counts, figures, latencyMs, bottleneck, stages } = mainAttempt({ plan, attempts }) ?? {};
   return { cell, counts, figures, latencyMs, bottleneck, stages };
-}
-
-function spikeOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
-  const output = loadOutput(folder, summary, attempt);
-  const former = formerSpikeKeys({ plan: summary.plan, attempt, external: externalServices(), file: output.file });
-  return {
-    ...former,
-    ...output,
-    counts: { ...former.counts, ...output.counts },
-    latencyMs: { ...former.latencyMs, ...output.latencyMs },
-  };
 }

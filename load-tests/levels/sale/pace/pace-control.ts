@@ -77,10 +77,9 @@ export class PaceControl implements AsyncDisposable {
   async #open(pace: number | null): Promise<void> {
     const { eventIds } = this.#sale;
     const isTour = eventIds.length > 1;
-    // A shop of an earlier release has no pace of its own.
-    const shop = await this.#request(SHOP_PATH).catch((error: Error) => (isTour ? Promise.reject(error) : null));
-    if (shop?.isPaused) throw new Error('The queues of the shop are paused. Resume them in the console.');
-    if (shop !== null && (isTour || (shop.pace ?? shop.defaultPace ?? Infinity) < (pace ?? Infinity))) {
+    const shop = await this.#request(SHOP_PATH);
+    if (shop.isPaused) throw new Error('The queues of the shop are paused. Resume them in the console.');
+    if (isTour || (shop.pace ?? shop.defaultPace ?? Infinity) < (pace ?? Infinity)) {
       this.#previous.set(SHOP_PATH, { pace: shop.pace });
       await this.#request(SHOP_PATH, { pace });
     } else this.#path = pathOf(eventIds[0] ?? '');
