@@ -14,7 +14,7 @@ import { SearchedEvents } from '../searched-events.tsx';
 import { Camera } from './camera.tsx';
 import styles from './door.module.css';
 import { GuestList, SearchProgress } from './guest-list.tsx';
-import { ScanOutcome } from './scan-outcome.tsx';
+import { ScanOutcomes } from './scan-outcome.tsx';
 import { Scanner } from './scanner.ts';
 import { type AdmittedTicket, UndoDialog } from './undo-dialog.tsx';
 import { browserStorage } from '../../page/storage.ts';
@@ -105,17 +105,19 @@ function Door({ event }: { readonly event: DoorEvent }) {
     null,
   );
 
-  const scan = async (code: string) => {
-    await scanner.scan(code, gate.peek());
+  const refresh = () => {
     counts.refresh();
     found.refresh();
   };
+  const scan = (code: string) => void scanner.scan(code, gate.peek()).then(refresh);
   const scanNext = (code: string) => {
     setSearch('');
-    void scan(code);
+    scan(code);
   };
   const enter = (text: string) => {
     if (SCANNED.test(text)) return scanNext(text);
+    // Some scanners send a second Enter, which must not remove the result.
+    if (text !== '') scanner.clear();
     setSearch(text);
     found.refresh();
   };
@@ -126,8 +128,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
   const showUndone = () => {
     setUndoing(null);
     scanner.clear();
-    counts.refresh();
-    found.refresh();
+    refresh();
   };
 
   return (
@@ -138,7 +139,11 @@ function Door({ event }: { readonly event: DoorEvent }) {
           <b>{`${formatNumber(counts.value.admitted)} of ${formatNumber(counts.value.sold)} admitted`}</b>
         )}
       </p>
-      <ScanOutcome state={scanner.state.value} onRetry={(code) => void scan(code)} onUndo={setUndoing} />
+      <ScanOutcomes
+        scans={scanner.scans.value}
+        onRetry={(failed) => void scanner.retry(failed).then(refresh)}
+        onUndo={setUndoing}
+      />
       {hasCamera && <Camera onCode={scanNext} onFailure={(message) => switchCamera(false, message)} />}
       <button type="button" class={hasCamera ? 'button' : 'button main large'} onClick={() => switchCamera(!hasCamera)}>
         {hasCamera ? 'Stop the camera' : 'Scan with the camera'}
@@ -151,7 +156,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
       <CodeOrSearch onEnter={enter} />
       {search !== '' && <SearchProgress search={search} found={found} />}
       {found.value !== null && (
-        <GuestList found={found.value} onAdmit={(code) => void scan(code)} onUndo={setUndoing} />
+        <GuestList found={found.value} onAdmit={(code) => scanner.isSending(code) || scan(code)} onUndo={setUndoing} />
       )}
       {undoing !== null && (
         <UndoDialog

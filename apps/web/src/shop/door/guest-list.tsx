@@ -73,8 +73,14 @@ function Action({ ticket, onAdmit, onUndo }: Handlers & { readonly ticket: Ticke
       </small>
     );
   }
+  // The second click of a double click would be refused as a second use.
   return (
-    <button type="button" class="button" aria-label={`Admit ${place}`} onClick={() => onAdmit(code)}>
+    <button
+      type="button"
+      class="button"
+      aria-label={`Admit ${place}`}
+      onClick={({ detail }) => detail > 1 || onAdmit(code)}
+    >
       Admit
     </button>
   );

@@ -2,7 +2,7 @@ import type { ScanResult } from '@seatlog/contracts';
 import { formatDateTime } from '../../page/formats.ts';
 import { Icon } from '../../theme/icon.tsx';
 import styles from './door.module.css';
-import type { ScanState } from './scanner.ts';
+import type { Scan } from './scanner.ts';
 import type { AdmittedTicket } from './undo-dialog.tsx';
 
 const TITLES: Readonly<Record<ScanResult['result'], string>> = {
@@ -31,49 +31,60 @@ function explain({ result, ticket }: ScanResult): string {
   }[result];
 }
 
-function admittedTicket(state: ScanState): AdmittedTicket | null {
-  if (state.type !== 'decided' || (state.result !== 'ADMITTED' && state.result !== 'ALREADY_ADMITTED')) return null;
-  const { admittedAt = null, place = '' } = state.ticket ?? {};
-  return admittedAt === null ? null : { code: state.code, admittedAt, place };
+function admittedTicket(scan: Scan): AdmittedTicket | null {
+  if (scan.type !== 'decided' || (scan.result !== 'ADMITTED' && scan.result !== 'ALREADY_ADMITTED')) return null;
+  const { admittedAt = null, place = '' } = scan.ticket ?? {};
+  return admittedAt === null ? null : { code: scan.request.code, admittedAt, place };
 }
 
-/** Readable at arm's length, and not by colour alone. */
-export function ScanOutcome({
-  state,
-  onRetry,
-  onUndo,
-}: {
-  readonly state: ScanState;
-  readonly onRetry: (code: string) => void;
+interface Handlers {
+  readonly onRetry: (failed: Scan) => void;
   readonly onUndo: (ticket: AdmittedTicket) => void;
-}) {
-  const admitted = admittedTicket(state);
-  const tone = state.type !== 'decided' ? state.type : state.result === 'ADMITTED' ? 'admitted' : 'refused';
+}
+
+/** Readable at arm's length, and not by colour alone. Scans that have overlapped share the space. */
+export function ScanOutcomes({ scans, ...handlers }: Handlers & { readonly scans: readonly Scan[] }) {
   return (
-    <section class={styles['outcome']} data-tone={tone} role="status">
-      {state.type === 'ready' && <h2>Ready to scan</h2>}
-      {state.type === 'sending' && <h2>Checking …</h2>}
-      {state.type === 'failed' && (
+    <section class={styles['outcomes']} role="status">
+      {scans.length === 0 && (
+        <div class={styles['outcome']}>
+          <h2>Ready to scan</h2>
+        </div>
+      )}
+      {scans.map((scan) => (
+        <ScanOutcome key={scan.request.scanId} scan={scan} {...handlers} />
+      ))}
+    </section>
+  );
+}
+
+function ScanOutcome({ scan, onRetry, onUndo }: Handlers & { readonly scan: Scan }) {
+  const admitted = admittedTicket(scan);
+  const tone = scan.type !== 'decided' ? scan.type : scan.result === 'ADMITTED' ? 'admitted' : 'refused';
+  return (
+    <div class={styles['outcome']} data-tone={tone}>
+      {scan.type === 'sending' && <h2>Checking …</h2>}
+      {scan.type === 'failed' && (
         <>
           <h2>Not checked</h2>
-          <p>{state.failure.problem?.detail ?? 'There is no connection'}. Try again, or use the door list.</p>
-          <button type="button" class="button" onClick={() => onRetry(state.code)}>
+          <p>{scan.failure.problem?.detail ?? 'There is no connection'}. Try again, or use the door list.</p>
+          <button type="button" class="button" onClick={() => onRetry(scan)}>
             Try again
           </button>
         </>
       )}
-      {state.type === 'decided' && (
+      {scan.type === 'decided' && (
         <>
           <h2>
             <Icon name={tone === 'admitted' ? 'tick' : 'close'} size={32} />
-            {TITLES[state.result]}
+            {TITLES[scan.result]}
           </h2>
-          <b>{state.ticket?.place}</b>
+          <b>{scan.ticket?.place}</b>
           <p dir="auto" translate={false}>
-            {state.ticket?.name}
+            {scan.ticket?.name}
           </p>
-          {state.ticket?.simulated && <p class={styles['simulated']}>Test ticket: the payment was simulated</p>}
-          <p>{explain(state)}</p>
+          {scan.ticket?.simulated && <p class={styles['simulated']}>Test ticket: the payment was simulated</p>}
+          <p>{explain(scan)}</p>
           {admitted !== null && (
             <button type="button" class="button small" onClick={() => onUndo(admitted)}>
               Undo the admission …
@@ -81,6 +92,6 @@ export function ScanOutcome({
           )}
         </>
       )}
-    </section>
+    </div>
   );
 }
