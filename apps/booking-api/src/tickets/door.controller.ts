@@ -69,7 +69,7 @@ export class DoorController {
   @ApiBearerAuth()
   @ApiOperation({
     summary: 'Admit a ticket',
-    description: 'Needs the door secret. A retry with the same `scanId` is admitted again.',
+    description: 'Needs the door secret. A retry with the same `scanId` and `gate` is admitted again.',
   })
   @ApiResponse({ status: 200, description: 'Admitted, or why not', standardSchema: scanResultSchema })
   @ApiProblems('VALIDATION', 'SECRET_REQUIRED', 'STATUS_UNAVAILABLE')

@@ -106,6 +106,12 @@ it('E11: twenty doors that scan one ticket at once admit it once, and only that 
   expect(await scanAll()).toEqual(outcomes);
 });
 
+it('E11: the scan id of another door is a second use', async () => {
+  const { code } = await buy();
+  expect((await scan(code, { scanId: '00000001', gate: 'North' })).result).toBe('ADMITTED');
+  expect((await scan(code, { scanId: '00000001', gate: 'South' })).result).toBe('ALREADY_ADMITTED');
+});
+
 it('E11: refuses with the reason', async () => {
   const { order, code, number } = await buy();
   expect(await scan(code, {}, 'other')).toMatchObject({ result: 'OTHER_EVENT', ticket: { eventName: 'Spring Gala' } });

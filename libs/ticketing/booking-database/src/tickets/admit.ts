@@ -72,8 +72,11 @@ async function insertAdmission(transaction: BookingTransaction, scan: Scan): Pro
   const { reservationId, scanId, gate } = scan;
   const change = { type: 'TicketAdmitted', version: 1, reservationId, scanId, gate, admittedAt: Date.now() } as const;
   if (await makeChange(transaction, change)) return 'ADMITTED';
+  // Two turnstiles can count their scans alike, so only the door that has admitted the ticket can retry.
   const { rows } = await sql`
-    SELECT FROM admissions WHERE reservation_id = ${reservationId} AND scan_id = ${scanId}`.execute(transaction);
+    SELECT FROM admissions WHERE reservation_id = ${reservationId} AND scan_id = ${scanId} AND gate = ${gate}`.execute(
+    transaction,
+  );
   return rows.length > 0 ? 'ADMITTED' : 'ALREADY_ADMITTED';
 }
 
