@@ -7,7 +7,6 @@ import { decodeComparison, encodeComparison } from './codec/batches.ts';
 import { checksumComparison } from './codec/checksums.ts';
 import { validationComparison } from './codec/validation.ts';
 import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
-import { codecOutput } from './deprecated.ts';
 import { printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
 
@@ -31,4 +30,4 @@ const comparisons = [
 ];
 const results = await Array.fromAsync(comparisons, (comparison) => compare(comparison, rounds));
 const report: CodecReport = { benchmark: 'codec', node: process.version, rounds, results };
-printReport(results.map(formatComparison).join('\n'), codecOutput(report));
+printReport(results.map(formatComparison).join('\n'), report);

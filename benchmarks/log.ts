@@ -5,7 +5,6 @@
  * the disk. Prints a table and a JSON line.
  */
 import { type ComparisonResult, formatComparison } from './runner/comparison.ts';
-import { logOutput } from './deprecated.ts';
 import { type AppendShape, compareAppends } from './log/append-comparison.ts';
 import { compareReads } from './log/read-comparison.ts';
 import { cleanOpen, type CleanOpenResult, recoveryComparison, type RecoveryResult } from './log/start-comparison.ts';
@@ -65,4 +64,4 @@ function formatReport({ comparisons, recoveries, cleanOpens }: LogReport): strin
 }
 
 const report = await run(readArguments('log').rounds);
-printReport(formatReport(report), logOutput(report));
+printReport(formatReport(report), report);

@@ -10,7 +10,6 @@ import { spawnSync } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
 import { describeMachine, fingerprint } from '@seatlog/load-tests';
-import { replicationExperiment } from './deprecated.ts';
 import { refuse } from './runner/arguments.ts';
 import { type Benchmark, BENCHMARKS, summaryOf, usageOf } from './runner/catalogue.ts';
 
@@ -39,17 +38,12 @@ function printHelp(): void {
     line(name, summaryOf(benchmark));
     if (usageOf(benchmark) !== '') line('', usageOf(benchmark));
   }
-  line('replication', 'deprecated: runs seatlog lab run acks-price');
 }
 
 const [first, ...options] = process.argv.slice(2);
 if (first === '--help' || first === '-h') {
   printHelp();
   process.exit(0);
-}
-if (first === 'replication') {
-  const args = ['run', '--silent', 'lab', '--', ...replicationExperiment(options)];
-  process.exit(spawnSync('npm', args, { stdio: 'inherit' }).status ?? 1);
 }
 if (first !== undefined && !names.includes(first))
   refuse(`Unknown benchmark ${first}. Available: ${names.join(', ')}.`);

@@ -161,9 +161,7 @@ export function formatReport(sdk: SdkReport): string {
 }
 
 if (import.meta.main) {
-  const { rounds, seconds, shapes, target } = readArguments('sdk');
-  // `answering` is the deprecated name of the stub broker.
-  const brokers = target === 'answering' ? 'stub' : target;
+  const { rounds, seconds, shapes, target: brokers } = readArguments('sdk');
   const requestedShapes = shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
   // Only the stub broker has endless topics to consume.
   const names = (requestedShapes as ShapeName[]).filter(

@@ -14,9 +14,8 @@ export interface Turn {
 }
 
 export async function measureTurn(sale: Sale, rate: number, seconds: number): Promise<Turn> {
-  const captures = (await sale.count("pg_tables WHERE tablename = 'payments'")) > 0;
-  const settled = captures ? "payments WHERE status = 'CAPTURED'" : "reservations WHERE status = 'CONFIRMED'";
-  const countSettled = (): Promise<number> => sale.count(`${settled} AND event_id = ANY('{${sale.eventIds.join()}}')`);
+  const countSettled = (): Promise<number> =>
+    sale.count(`payments WHERE status = 'CAPTURED' AND event_id = ANY('{${sale.eventIds.join()}}')`);
   const before = await countSettled();
   const meter = new CpuMeter(() => sale.pids);
   const { counts, sellingMs, fromSchedule } = await sale.offer(rate, seconds);

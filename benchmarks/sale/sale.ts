@@ -24,7 +24,7 @@ const MAX_SEATS_PER_EVENT = 100_000;
 export interface SaleOptions
   extends Pick<
     TicketingOptions,
-    'apis' | 'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console' | 'ports' | 'expectsCrowd' | 'external'
+    'appEnvironment' | 'paymentSimulator' | 'seatMap' | 'console' | 'ports' | 'expectsCrowd' | 'external'
   > {
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
@@ -73,8 +73,6 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const events = venues.map(({ event }) => event);
   const { shop, endpoints, pids } = await startShop(checkout, { events, brokers: 3, ...shopOptions }, resources);
   const { bookingApiUrl } = endpoints;
-  // Release 0.1.0 has no sessions.
-  const hasSessions = (await fetch(`${bookingApiUrl}/session`, { method: 'POST' })).status !== 404;
 
   const generator = resources.use(startGenerator());
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
@@ -83,9 +81,9 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
     const venue = venues.shift();
     if (venue === undefined) return;
     const opening = { bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId };
-    if (hasSessions) await placeOpeningOrder(opening, new Journal());
+    await placeOpeningOrder(opening, new Journal());
     const job = { settings, bookingApiUrl, venues: { 'warm-up': venue, measurement: venue }, seed: 1 };
-    await generator.call('prepare', { ...job, sessions: hasSessions && settings.crowd === 'off' ? SESSIONS : 0 });
+    await generator.call('prepare', { ...job, sessions: settings.crowd === 'off' ? SESSIONS : 0 });
     seatsLeft = venue.seatIds.length;
   };
   await openNextEvent();

@@ -1,5 +1,4 @@
 /** Runs the shop of a checkout with that checkout's own code, which may be a release. */
-import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { serveObject } from '@seatlog/load-tests/instruments';
@@ -11,13 +10,9 @@ const pids = (): Map<string, number> => new Map(stack?.processes.entries().map((
 
 const methods = {
   async start(checkout: string, options: TicketingOptions) {
-    // Release 0.1.0 has this function in another place, and it takes one event.
-    const former = path.join(checkout, 'load-tests/ticketing-stack.ts');
-    const entry = existsSync(former)
-      ? former
-      : createRequire(path.join(checkout, 'package.json')).resolve('@seatlog/ticketing-stack');
+    const entry = createRequire(path.join(checkout, 'package.json')).resolve('@seatlog/ticketing-stack');
     const module = (await import(entry)) as { startTicketing: typeof startTicketing };
-    stack = await module.startTicketing({ ...options, ...(entry === former && { event: options.events?.[0] }) });
+    stack = await module.startTicketing(options);
     return { endpoints: stack.endpoints, pids: pids() };
   },
   async restart(names: readonly string[]) {

@@ -1,7 +1,7 @@
 /**
  * Accounts for every record of an attempt in one byte. A history (`@seatlog/history`) finds the same lost, duplicated
  * and reordered records, but is too slow for a million records per second. The ledger also costs the producer a part of
- * its rate, which `npm run bench -- accounting` measures.
+ * its rate.
  */
 import type { ExpectedOutcome } from './expected-outcome.ts';
 import { MAX_EXAMPLES, type Outcome, type Verdict } from '../../engine/verdict.ts';

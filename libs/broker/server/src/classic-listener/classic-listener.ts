@@ -14,7 +14,7 @@ const MAX_CONNECTIONS = 128;
  *
  * A second port that shows how little protocol a broker needs: five requests, on the same logs and groups as the Kafka
  * port. `seatlog.classic.listener=127.0.0.1:9090` enables it. Its partitioner differs from that of Kafka's clients, so
- * do not write the same keys through both ports. benchmarks/classic/classic-client.ts is a client.
+ * do not write the same keys through both ports.
  */
 export class ClassicListener {
   readonly #services: BrokerServices;
