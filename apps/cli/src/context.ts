@@ -1,6 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { type Admin, type ClientOptions, createClient, type KafkaClient } from '@seatlog/kafka-client';
-import { parseProperties, readTextFile, terminalLines, terminalText, trimSpaces } from '@seatlog/runtime';
+import { readTextFile, terminalLines, terminalText, trimSpaces } from '@seatlog/runtime';
+import { parseLines } from 'dot-properties';
 import type { KeyValue } from './arguments.ts';
 import { clientOptions, isKnownProperty, type Properties, PROPERTY_NAMES } from './client-properties.ts';
 import { hasCode, OperationError, UsageError } from './failures.ts';
@@ -117,7 +118,7 @@ export class Context implements AsyncDisposable {
 
   #readProperties(): Properties {
     const { bootstrapServer, commandConfig, commandProperty = [], timeout } = this.#options();
-    const file = parseProperties(commandConfig === undefined ? '' : readTextFile(commandConfig), commandConfig);
+    const file = new Map(commandConfig === undefined ? [] : readPropertiesFile(commandConfig));
     // Files are shared with other clients, so only an unknown name on the command line is an error.
     for (const [name, value] of file) {
       if (!isKnownProperty(name)) this.note(`warning: ignoring ${name} in ${commandConfig}`);
@@ -140,6 +141,11 @@ export class Context implements AsyncDisposable {
       ...definedEntries({ 'bootstrap.servers': bootstrapServer, 'request.timeout.ms': timeout }),
     ]);
   }
+}
+
+function readPropertiesFile(path: string): KeyValue[] {
+  const pairs = parseLines(readTextFile(path)).filter((line) => typeof line !== 'string');
+  return pairs.map(([name = '', value = '']) => [trimSpaces(name), trimSpaces(value)]);
 }
 
 function definedEntries(properties: OptionalProperties): KeyValue[] {

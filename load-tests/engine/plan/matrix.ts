@@ -1,7 +1,6 @@
 /** Validates what the user asks for, from the command line, a file or the console. */
 import {
   CommandError,
-  editDistance,
   InputError,
   parseChoice,
   parseInteger,
@@ -10,6 +9,7 @@ import {
   quoted,
   trimSpaces,
 } from '@seatlog/runtime';
+import { distance as editDistance } from 'fastest-levenshtein';
 import { z } from 'zod';
 import { parseDuration } from './fault-steps.ts';
 import type { Dimension } from './plan.ts';

@@ -9,6 +9,7 @@ export {
 export { type CleanupPolicy, DEFAULT_LOG_CONFIG, type LogConfig } from './log-config.ts';
 export { type CleanerStats, type LogDirectory, type LogListener } from './directory/log-directory.ts';
 export { openLogDirectory } from './directory/disk-log-directory.ts';
+export { readMetaProperties } from './directory/meta-properties.ts';
 export { LogError } from './log-error.ts';
 export { type Shortage, shortageOf } from './log-error-conversion.ts';
 export type {

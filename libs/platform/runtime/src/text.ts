@@ -8,12 +8,10 @@ export {
   parseUrl,
 } from './text/addresses.ts';
 export { decodeCharacters, decodeText, decodeWindows1252, detectEncoding } from './text/decode-text.ts';
-export { editDistance } from './text/edit-distance.ts';
 export { FileContentError, InputError, inputAt, invalidValue, quoted } from './text/input-error.ts';
 export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';
 export { type Bounds, parseBoolean, parseChoice, parseInteger, parseLong, parseNumber } from './text/numbers.ts';
-export { parseProperties } from './text/properties.ts';
 export { formatSize, parseDate, parseDuration, parseSize } from './text/quantities.ts';
 export { bareValue, trimSpaces } from './text/spaces.ts';
 export { terminalLines, terminalText } from './text/terminal-text.ts';

@@ -1,4 +1,5 @@
-import { decodeText, type FileSystem, InputError, parseProperties, readFileIfExists } from '@seatlog/runtime';
+import { type FileSystem, readFileIfExists } from '@seatlog/runtime';
+import { parseLines } from 'dot-properties';
 import { assertKnownVersion } from '../format-version.ts';
 import { LogError } from '../log-error.ts';
 
@@ -16,7 +17,8 @@ const VERSION = 1;
 export function readMetaProperties(files: FileSystem, directory: string): MetaProperties | null {
   const bytes = readFileIfExists(files, `${directory}/${FILE_NAME}`);
   if (bytes === null) return null;
-  const properties = propertiesOf(bytes, `${directory}/${FILE_NAME}`);
+  const pairs = parseLines(new TextDecoder().decode(bytes)).filter((line) => typeof line !== 'string');
+  const properties = new Map(pairs.map(([name, value = '']) => [name, value.trim()]));
   assertKnownVersion(`${directory}/${FILE_NAME}`, Number(properties.get('version')), VERSION);
   const clusterId = properties.get('cluster.id');
   const nodeId = properties.get('node.id') ?? properties.get('broker.id');
@@ -24,15 +26,6 @@ export function readMetaProperties(files: FileSystem, directory: string): MetaPr
     throw new LogError('LOG_DIRECTORY_FOREIGN', `${directory}/${FILE_NAME} does not name a cluster.id and a node.id`);
   }
   return { clusterId, nodeId: Number(nodeId), directoryId: properties.get('directory.id') ?? null };
-}
-
-function propertiesOf(bytes: Uint8Array, path: string): Map<string, string> {
-  try {
-    return parseProperties(decodeText(bytes, path), path);
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    throw new LogError('LOG_DIRECTORY_FOREIGN', `${path} does not name a cluster.id and a node.id: ${error.problem}`);
-  }
 }
 
 export function writeMetaProperties(files: FileSystem, directory: string, meta: MetaProperties): void {

@@ -3,13 +3,12 @@
  * id. Only a node that is the sole voter generates an id, because several nodes would generate different ones. The log
  * directory rejects an id that differs from its stored one.
  */
+import { readMetaProperties } from '@seatlog/commit-log';
 import { randomUuid } from '@seatlog/metadata-quorum';
-import { type FileSystem, type Random, parseProperties } from '@seatlog/runtime';
+import type { FileSystem, Random } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
 import type { BrokerConfigValues } from './definitions.ts';
 import { nodeRoles } from './node-roles.ts';
-
-const META_PROPERTIES = 'meta.properties';
 
 export function resolveClusterId(
   values: BrokerConfigValues,
@@ -17,18 +16,12 @@ export function resolveClusterId(
   fileSystem: FileSystem,
   random: Random,
 ): string {
-  const clusterId = values['cluster.id'] ?? storedClusterId(logDirectory, fileSystem);
-  if (clusterId !== null) return clusterId;
+  const clusterId = values['cluster.id'] ?? readMetaProperties(fileSystem, logDirectory)?.clusterId;
+  if (clusterId !== undefined) return clusterId;
   const { isController, voters } = nodeRoles(values);
   if (isController && voters.length <= 1) return randomUuid(random);
   throw new ConfigError(
     'cluster.id',
     `${logDirectory} is empty, and this node is one of several: set the same cluster.id on all nodes`,
   );
-}
-
-function storedClusterId(logDirectory: string, fileSystem: FileSystem): string | null {
-  const path = `${logDirectory}/${META_PROPERTIES}`;
-  if (fileSystem.stat(path) === null) return null;
-  return parseProperties(new TextDecoder().decode(fileSystem.readFile(path))).get('cluster.id') ?? null;
 }

@@ -1,4 +1,5 @@
-import { InputError, parseProperties, quoted, readTextFile } from '@seatlog/runtime';
+import { InputError, quoted, readTextFile, trimSpaces } from '@seatlog/runtime';
+import { parseLines } from 'dot-properties';
 import { brokerDefinitions } from './definitions.ts';
 import { settingName } from './environment.ts';
 import { hasNoEffect } from './no-effect.ts';
@@ -10,7 +11,8 @@ const isKnown = (name: string): boolean => Object.hasOwn(brokerDefinitions, name
  * With only a warning, the node would start on the defaults, which have no security.
  */
 export function readConfigFile(path: string): ReadonlyMap<string, string> {
-  const properties = parseProperties(readTextFile(path), path);
+  const pairs = parseLines(readTextFile(path)).filter((line) => typeof line !== 'string');
+  const properties = new Map(pairs.map(([name = '', value = '']) => [trimSpaces(name), trimSpaces(value)]));
   const names = [...properties.keys()];
   for (const name of names) {
     const meant = settingName(name);

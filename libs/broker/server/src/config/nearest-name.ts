@@ -1,4 +1,4 @@
-import { editDistance } from '@seatlog/runtime';
+import { distance as editDistance } from 'fastest-levenshtein';
 
 export function nearestName(name: string, known: readonly string[]): string | null {
   const limit = Math.max(2, Math.floor(name.length / 4));

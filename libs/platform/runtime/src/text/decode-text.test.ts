@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { decodeText } from './decode-text.ts';
 import { InputError } from './input-error.ts';
 import { parseJson } from './json.ts';
-import { parseProperties } from './properties.ts';
 import { terminalLines, terminalText } from './terminal-text.ts';
 
 const SEEDED = { seed: 23, numRuns: 1000 };
@@ -47,10 +46,7 @@ describe('decodeText', () => {
   });
 });
 
-describe.each([
-  ['properties', parseProperties],
-  ['JSON', parseJson],
-])('a file of %s', (_, parse) => {
+describe.each([['JSON', parseJson]])('a file of %s', (_, parse) => {
   function expectResultOrNamedError(bytes: Uint8Array): void {
     try {
       parse(decodeText(bytes, 'some.file'), 'some.file');
