@@ -48,8 +48,9 @@ export class Store {
 
   constructor(file: string) {
     this.#database = new DatabaseSync(file);
-    this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
-    // A checkpoint syncs the file and blocks all requests, so it runs every 32 MiB instead of every 4 MiB.
+    // Each commit is synced, because an order whose authorization is lost in a power cut could not be captured.
+    this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
+    // A checkpoint blocks all requests, so it runs every 32 MiB instead of every 4 MiB.
     this.#database.exec('PRAGMA wal_autocheckpoint = 8000');
     const version = this.all<{ user_version: number }>('PRAGMA user_version')[0]?.user_version ?? 0;
     if (version > FORMAT_VERSION) throw new Error(`${file} has format version ${version}. Upgrade Seatlog.`);
