@@ -70,6 +70,8 @@ x-broker-environment: &broker-environment
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker-1:9093,2@broker-2:9093,3@broker-3:9093
   KAFKA_LOG_DIRS: /var/lib/seatlog/broker
+  # Syncs each record before it is acknowledged, because a power cut hits all three brokers.
+  KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: '1'
   KAFKA_DEFAULT_REPLICATION_FACTOR: '3'
   KAFKA_MIN_INSYNC_REPLICAS: '2'
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3'

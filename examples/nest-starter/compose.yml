@@ -64,6 +64,9 @@ services:
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
       KAFKA_LOG_DIRS: /var/lib/kafka/data
+      # The log has the only copy of an order that the worker has not read. So each record is synced, and none expires.
+      KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: 1
+      KAFKA_LOG_RETENTION_MS: -1
     ports: ['127.0.0.1:9092:9092']
     volumes: ['broker-data:/var/lib/kafka/data']
     healthcheck: { <<: *health, test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/19092'] }

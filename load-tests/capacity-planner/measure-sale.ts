@@ -1,4 +1,5 @@
 import { CommandError } from '@seatlog/runtime';
+import { externalServices } from '@seatlog/ticketing-stack';
 import { commandLine } from '../engine/plan/command-line.ts';
 import { SEARCH_THRESHOLDS } from '../engine/plan/load-plan.ts';
 import { parseMatrix } from '../engine/plan/matrix.ts';
@@ -19,7 +20,9 @@ export type MeasureSale = (settings: SaleSettings) => Promise<Attempt>;
 
 /** Throws a `CommandError` if the lab cannot run the sale. */
 export function planSale({ findsLimit, ...settings }: SaleSettings): Plan {
-  const matrix = { level: 'ticketing', repeats: 1, 'warm-up': WARM_UP_SECONDS, ...settings };
+  // A shop's brokers sync. Those in BROKERS keep their own configuration.
+  const durability = externalServices().brokers === undefined ? 'synced' : 'page-cache';
+  const matrix = { level: 'ticketing', durability, repeats: 1, 'warm-up': WARM_UP_SECONDS, ...settings };
   const args = Object.entries(matrix).flatMap(([name, value]) => [`--${name}`, String(value)]);
   const plan = planRun(parseMatrix(matrix), { name: 'plan', command: commandLine('lab run', args) });
   return findsLimit ? { ...plan, load: { findsLimit, thresholds: SEARCH_THRESHOLDS, settleMs: 0 } } : plan;

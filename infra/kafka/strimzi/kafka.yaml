@@ -20,6 +20,8 @@ spec:
       auto.create.topics.enable: false
       # Audits and rebuilds of the seat map read a sale from its first record.
       log.retention.ms: -1
+      # Syncs each record before it is acknowledged, because the brokers may share a node or its power supply.
+      log.flush.interval.messages: 1
     metricsConfig:
       type: jmxPrometheusExporter
       valueFrom:

@@ -15,6 +15,8 @@ configMapGenerator:
       - KAFKA_CONTROLLER_QUORUM_VOTERS=0@broker-0.broker:9093,1@broker-1.broker:9093,2@broker-2.broker:9093
       # A folder below the volume, whose root may contain lost+found.
       - KAFKA_LOG_DIRS=/var/lib/seatlog/broker/log
+      # Syncs each record before it is acknowledged, because the brokers may share a node or its power supply.
+      - KAFKA_LOG_FLUSH_INTERVAL_MESSAGES=1
       - KAFKA_DEFAULT_REPLICATION_FACTOR=3
       - KAFKA_MIN_INSYNC_REPLICAS=2
       - KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS=6

@@ -39,7 +39,14 @@ export class DerivedTrial implements Trial {
   static async start(context: SubjectContext, settings: Settings): Promise<DerivedTrial> {
     const { dataDirectory, signal } = context;
     const brokerProperties = configsOf(settings, 'broker');
-    const stack = await startTicketing({ dataDirectory, signal, brokers: 1, brokerProperties, events: [event] });
+    const stack = await startTicketing({
+      dataDirectory,
+      signal,
+      brokers: 1,
+      syncsLog: false,
+      brokerProperties,
+      events: [event],
+    });
     return new DerivedTrial(context, settings, stack);
   }
 

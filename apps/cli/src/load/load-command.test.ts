@@ -1,6 +1,6 @@
 // @module-tag long
 import { Command } from '@commander-js/extra-typings';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 import { defineLoad } from './load-command.ts';
 import { planLoad } from './plan-load.ts';
@@ -19,6 +19,16 @@ beforeEach(() => {
 it('refuses a list with several APIs on macOS before its first test', () => {
   vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
   expect(() => parse('--rate 5 --seconds 5 --apis 1,2')).toThrow('only on Linux');
+});
+
+it("syncs the shop's records, unless it is told not to or does not start the brokers", () => {
+  const durabilityOf = (flags: string) => parse(`--rate 5 --seconds 5${flags}`).cells[0]?.settings.durability;
+  expect(durabilityOf('')).toBe('synced');
+  expect(durabilityOf(' --no-fsync')).toBe('page-cache');
+  expect(() => durabilityOf(' --no-fsync --target http://127.0.0.1:1')).toThrow('--no-fsync cannot be used with');
+  vi.stubEnv('BROKERS', '127.0.0.1:1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(durabilityOf('')).toBe('page-cache');
 });
 
 it('a spike is one attempt with the settings of its flags', () => {

@@ -169,7 +169,7 @@ export function defineLoad(program: CommandUnknownOpts) {
       '--warm-up <n>',
       'minimum seconds at half the rate before the measurement (default: 5; 1 up to --rate 50; 0 with --crowd)',
     )
-    .option('--fsync', 'make the brokers flush records to disk before they acknowledge them')
+    .option('--no-fsync', 'let the brokers acknowledge records before they are on disk')
     .option('--kill <name@n>', 'kill a process n seconds into the measurement; it is restarted (repeatable)', kill)
     .option('--fault <name>', 'any fault of seatlog lab run, such as flush-redis@5s (repeatable)', repeated)
     .option('--data <folder>', 'keep the data and the logs of the processes in this folder')

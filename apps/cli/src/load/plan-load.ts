@@ -31,6 +31,7 @@ import {
   unknownName,
 } from '@seatlog/load-tests';
 import { bareValue, InputError, inputAt, quoted, readTextFile } from '@seatlog/runtime';
+import { externalServices } from '@seatlog/ticketing-stack';
 import { UsageError } from '../failures.ts';
 import { parseArrivalsCsv } from './arrivals-csv.ts';
 import type { LoadOptions } from './load-command.ts';
@@ -69,7 +70,6 @@ const OWN_SHOP = [
   'providerFaults',
   'web',
   'warmUp',
-  'fsync',
   'kill',
   'fault',
   'data',
@@ -159,7 +159,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     seconds: curve === undefined ? (options.seconds ?? options.duration ?? SEARCH.seconds) : duration,
     'warm-up': target === undefined ? warmUp : 0,
     fault: [...fault, ...kill].join('+') || 'none',
-    durability: options.fsync ? 'synced' : 'page-cache',
+    durability: durabilityOf(options, load),
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
     'queue-pace': load.findsPace ? undefined : options.pace,
@@ -175,6 +175,11 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     'provider-faults': options.providerFaults?.replaceAll(',', '+'),
     web: options.web ? 'on' : 'off',
   };
+}
+
+/** Brokers that the test does not start keep their own configuration. */
+function durabilityOf({ fsync }: LoadOptions, { target }: LoadPlan): Settings['durability'] {
+  return fsync && target === undefined && externalServices().brokers === undefined ? 'synced' : 'page-cache';
 }
 
 function datesOf({ dates }: LoadOptions, { target, event }: LoadPlan): string | number | undefined {
@@ -286,7 +291,7 @@ function checkCombination(options: LoadOptions): void {
     if (first !== undefined && given(name).length === 0) throw new UsageError(`${first} needs ${flag(name)}`, hint);
   };
   exclude(
-    given(...OWN_SHOP),
+    [...given(...OWN_SHOP), ...(options.fsync ? [] : ['--no-fsync'])],
     given('target'),
     'it applies only to the temporary shop that the test starts without a target',
   );

@@ -205,7 +205,9 @@ class StackStarter {
       await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor }));
       return { brokers, brokerHttpUrls: [] };
     }
-    const { brokers: count = 1, ports, proxied = false, brokerProperties: properties = {} } = this.#options;
+    const { brokers: count = 1, ports, proxied = false, durable = true, syncsLog = durable } = this.#options;
+    // All replicas share this machine, so a power cut would take every copy that is only in the page cache.
+    const properties = { ...(syncsLog && { 'log.flush.interval.messages': '1' }), ...this.#options.brokerProperties };
     const options = {
       ...this.#child(),
       nodes: this.#options.separateController

@@ -133,8 +133,8 @@ export function startSaleStack(
       ...Object.fromEntries(shortTimeoutsOf(settings).flatMap((one) => Object.entries(one.variables))),
       ...variables,
     },
+    syncsLog: settings.durability === 'synced',
     brokerProperties: {
-      ...(settings.durability === 'synced' ? { 'log.flush.interval.messages': '1' } : {}),
       ...(failsBroker(settings) ? sessionProperties(settings['session-timeout']) : {}),
       ...configsOf(settings, 'broker'),
     },
