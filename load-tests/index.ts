@@ -1,7 +1,5 @@
 /** The lab, for the command line, the demo and the benchmarks. */
 export { commandLine } from './engine/plan/command-line.ts';
-export { LoadWindow } from './levels/broker/load-window.ts';
-export { ProduceWorkload } from './levels/broker/produce-workload.ts';
 export { calibrate } from './capacity-planner/calibrate.ts';
 export { type Calibration, capacityOf, type Role, roles } from './capacity-planner/calibration.ts';
 export { readCalibration, writeCalibration } from './capacity-planner/calibration-file.ts';

@@ -19,7 +19,6 @@ const { isCheckout, cache } = installationAt(root);
 const commands = {
   demo: 'apps/cli/src/checkout-main.ts',
   'add-release': 'tests/compatibility/releases/add-release.ts',
-  audit: 'apps/cli/src/checkout-main.ts',
   bench: 'benchmarks/main.ts',
   build: 'scripts/build.ts',
   bundle: 'scripts/packaging/seatlog-package.ts',
@@ -74,8 +73,7 @@ function run(node, file, parameters) {
     process.exit(1);
   });
   child.on('exit', (code, signal) => {
-    // Unlike `seatlog demo`, `npm run demo` also exits with 1 after invalid arguments.
-    if (signal === null) process.exit(name === 'demo' && code === 2 ? 1 : (code ?? 1));
+    if (signal === null) process.exit(code ?? 1);
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);
   });
@@ -89,7 +87,7 @@ try {
   }
   const node = ensureNode(root);
   if (isCheckout) ensurePackages(root, node);
-  run(node, file, name === 'demo' || name === 'audit' ? [name, ...parameters] : parameters);
+  run(node, file, name === 'demo' ? [name, ...parameters] : parameters);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
   process.exit(1);

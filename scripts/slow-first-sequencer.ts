@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** System tests that take much longer than the size of their files suggests. */
 const SLOW =
-  /\/tests\/(sale|packaging|browser|compatibility\/(surface|releases|javascript|partition-moves|former-paths)|simulation\/seeds|broker\/(drills|experiments|transactions))\b/;
+  /\/tests\/(sale|packaging|browser|compatibility\/(surface|releases|javascript|partition-moves)|simulation\/seeds|broker\/(drills|experiments|transactions))\b/;
 
 /** Unit tests that take many minutes in `npm run test:long`. */
 const SWEEPS = /\/(restore\.property|crash-states|compaction-crashes|power-cuts|consumer-simulation)\.test/;

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runSmokeCommand } from '@seatlog/demo';
 import { layoutDirectory, print, runCommand, wipeDataDirectory } from '@seatlog/local-stack';
 import { abortable, CommandError } from '@seatlog/runtime';
 import { ComposeProject, PROJECT } from './compose-project.ts';
@@ -22,7 +21,6 @@ ${Object.entries(STEPS)
   kubernetes
            start infra/kubernetes/trial in a new namespace of this context, buy seats, upgrade it under load, audit it,
            and delete the namespace; the cluster needs the images of this checkout and seven volumes
-  replay   deprecated: \`check sell\`, or \`seatlog demo --smoke\` if there is no Docker
 `;
 
 /** Standard output has only the smoke sale, which ends with its result. */
@@ -58,13 +56,6 @@ async function check(names: readonly string[], folder: string, signal: AbortSign
   }
 }
 
-async function replay(folder: string, signal: AbortSignal): Promise<boolean> {
-  note('`replay` is deprecated. Use `npm run deployment -- check`.');
-  if (hasDocker()) return check(['sell'], folder, signal);
-  note('There is no Docker, so the smoke sale runs on local processes, and the images are not tested.');
-  return (await runSmokeCommand({ brokers: 3, workers: 2, apis: 1, secure: false, data: folder }, signal)) === 0;
-}
-
 await runCommand(async (signal) => {
   const { values, positionals } = parseArgs({
     options: { help: { type: 'boolean', short: 'h' }, context: { type: 'string' } },
@@ -79,7 +70,6 @@ await runCommand(async (signal) => {
   const actions: Readonly<Record<string, (folder: string) => Promise<boolean>>> = {
     check: (folder) => check(names, folder, signal),
     kubernetes: (folder) => checkKubernetes(context, folder, timed, signal),
-    replay: (folder) => replay(folder, signal),
     sell: (folder) => abortable(sell(process.env, folder), signal),
   };
   const areSteps = names.every((name) => action === 'check' && Object.hasOwn(STEPS, name));

@@ -3,7 +3,6 @@
 // uses it on the older releases of Node.js that are supported, which npm provides for Linux only.
 import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createClient } from '@seatlog/kafka-client';
 import { type BrokerServer, createClusterSecurity, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -19,12 +18,6 @@ const COMPILER_OPTIONS = {
   types: ['node'],
   experimentalDecorators: true,
 };
-
-/** Later examples need the records of earlier ones. */
-const RELEASED_EXAMPLES = Array.from(
-  readFileSync(join(import.meta.dirname, 'examples/c6ecf27.txt'), 'utf8').matchAll(/```ts\n(.*?)```/gs),
-  ([, code = ''], index) => ({ name: `c6ecf27-${index + 1}`, code }),
-);
 
 const project = folderOfSuite();
 const data = folderOfSuite();
@@ -57,12 +50,12 @@ beforeAll(installTarballs);
 beforeAll(async () => {
   copyFileSync(join(import.meta.dirname, 'round-trip.cjs'), join(project, 'round-trip.cjs'));
   for (const name of ['client', 'nest', 'testkit']) {
-    const [, example = ''] =
-      /```ts\n(.*?)```/s.exec(read(project, `node_modules/@seatlog/kafka-${name}/README.md`)) ?? [];
-    writeFileSync(join(project, `${name}.ts`), example);
+    const readme = read(project, `node_modules/@seatlog/kafka-${name}/README.md`);
+    const examples = Array.from(readme.matchAll(/```ts\n(.*?)```/gs), ([, code = '']) => code);
+    expect(examples.length, name).toBeGreaterThan(1);
+    for (const [index, code] of examples.entries()) writeFileSync(join(project, `${name}${index || ''}.ts`), code);
   }
-  for (const { name, code } of RELEASED_EXAMPLES) writeFileSync(join(project, `${name}.ts`), code);
-  // Without skipLibCheck, this also checks all declarations in the packages.
+  // This compiles every example of the READMEs. Without skipLibCheck, it also checks all declarations in the packages.
   writeJson('tsconfig.json', { compilerOptions: COMPILER_OPTIONS });
   await run(join(repositoryRoot, 'node_modules/.bin/tsc'), ['--singleThreaded']);
 });
@@ -93,19 +86,6 @@ it.each(['nest', 'testkit'])('kafka-%s does not make npm ask a registry for the 
   const manifest = JSON.parse(read(project, `node_modules/@seatlog/kafka-${name}/package.json`));
   expect(Object.keys(manifest.dependencies).join()).not.toContain('@seatlog/');
   expect(manifest.peerDependenciesMeta).toEqual({ '@seatlog/kafka-client': { optional: true } });
-});
-
-it('runs the examples of release c6ecf27 unchanged', { tags: 'long' }, async () => {
-  await using client = createClient({ brokers: broker.address });
-  await client.admin().createTopics([{ name: 'reservations' }, { name: 'refunds' }]);
-  let output = '';
-  for (const { name } of RELEASED_EXAMPLES) {
-    const { stdout, stderr } = await run(process.execPath, [`${name}.js`], { BROKERS: broker.address });
-    expect(stderr, name).toBe('');
-    output += stdout;
-  }
-  expect(RELEASED_EXAMPLES).toHaveLength(10);
-  expect(output).toMatch(/1000 written\nMETADATA_TIMEOUT not-written.*consumed 1100\d\n.*\n25\n/s);
 });
 
 it('examples/minimal-sale sells a seat once and charges once, also after a retry and the loss of the lock', () =>

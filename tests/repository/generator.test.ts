@@ -1,7 +1,6 @@
 // @module-tag long
 // Runs `npx nx g consumer` on a copy of the files that it changes, and then the test of the new service.
-// A service that release 0.10.0 has generated must compile and pass its test too, because forks keep theirs.
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -42,20 +41,14 @@ function run(tool: string, ...args: string[]): Promise<string> {
 const generate = (name: string) => run('nx', 'g', 'consumer', name, '--no-interactive');
 const output = await generate('generated-service');
 if (!output.includes('Write your code')) throw new Error(output);
-execFileSync('tar', [
-  '-xzf',
-  join(repository, 'tests/compatibility/consumer-of-0.10.0.tar.gz'),
-  '-C',
-  join(copy, 'apps'),
-]);
 writeFileSync(
   join(copy, 'tsconfig.json'),
   JSON.stringify({ extends: './tsconfig.base.json', include: ['apps', SERVICES] }),
 );
 // It runs beside the tests, and the last one waits for it.
 const typeErrors = run('tsc', '--noEmit', '--singleThreaded');
-describe.each(['generated-service', 'released-service'])('%s', async (app) => {
-  await import(join(copy, `apps/${app}/src/orders.service.test.ts`));
+describe('the generated service', async () => {
+  await import(join(copy, 'apps/generated-service/src/orders.service.test.ts'));
 });
 
 it('adds the service to the table, to Compose, to Prometheus and to Kubernetes', async () => {
@@ -85,13 +78,12 @@ it('keeps the last line of each file that it appends to', () => {
   ]);
 });
 
-it.for(['generated-service', 'released-service'])('%s accepts the locked packages, and later ones', (app) => {
-  const { overrides } = JSON.parse(readText('package.json'));
+it('lets the service accept the locked packages, and later ones', () => {
   const { packages } = JSON.parse(readText('package-lock.json'));
-  const { dependencies } = JSON.parse(readFileSync(join(copy, 'apps', app, 'package.json'), 'utf8'));
+  const { dependencies } = JSON.parse(readFileSync(join(copy, 'apps/generated-service/package.json'), 'utf8'));
   for (const [name, range] of Object.entries<string>(dependencies).filter(([, each]) => each !== '*')) {
     const [major] = packages[`node_modules/${name}`].version.split('.');
-    expect(overrides[`${name}@${range}`] ?? range, name).toMatch(`^${major}.`);
+    expect(range, name).toMatch(`^${major}.`);
   }
 });
 
@@ -100,4 +92,4 @@ it('refuses a name that is invalid or in use', async () => {
   expect(await generate('mail')).toContain('already called "mail"');
 });
 
-it('compiles both services and their tests', async () => expect(await typeErrors).toBe(''));
+it('compiles the service and its test', async () => expect(await typeErrors).toBe(''));

@@ -23,7 +23,6 @@ it('is the version of every workspace, also in the lock file', () => {
 
 it.for([
   'docker-compose.yml',
-  'infra/kafka/kustomization.yaml',
   'infra/kubernetes/kustomization.yaml',
   'infra/kubernetes/public/kustomization.yaml',
   'infra/kubernetes/trial/kustomization.yaml',

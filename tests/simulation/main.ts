@@ -2,7 +2,6 @@
 import os from 'node:os';
 import { parseArgs } from 'node:util';
 import { DEFAULT_EVENTS } from '@seatlog/simulation';
-import { plainProfile } from './deprecated.ts';
 import { libraryPath, type SimulationLibrary } from './libraries.ts';
 import { runMutants } from './mutants/mutant-run.ts';
 import { runSeeds } from './seed-pool.ts';
@@ -28,9 +27,6 @@ const { values } = parseArgs({
     operations: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     mutants: { type: 'string' },
-    // Deprecated. The simulation always uses the real log.
-    log: { type: 'string' },
-    plain: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
@@ -54,7 +50,6 @@ async function runOne(seed: number): Promise<boolean> {
   const result = await simulate({
     seed,
     events,
-    ...(values.plain ? { profile: plainProfile(seed) } : {}),
     ...(values.trace ? { trace: print } : {}),
   });
   if (result.failure !== null) print(result.failure.message);

@@ -1,4 +1,3 @@
-import { renamedMutants, rotation } from '../deprecated.ts';
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { MutatedCopy } from './mutated-copy.ts';
@@ -32,9 +31,7 @@ export async function runMutants(options: MutantRunOptions): Promise<boolean> {
 
 function selectMutants(selection: string): readonly Mutant[] {
   if (selection === 'all') return mutants;
-  if (selection === 'rotation') return rotation(mutants, Date.now());
-  const current = renamedMutants[selection] ?? selection;
-  return mutants.filter(({ id, simulation }) => id === current || simulation === selection);
+  return mutants.filter(({ id, simulation }) => id === selection || simulation === selection);
 }
 
 async function isKilled(mutant: Mutant, options: MutantRunOptions): Promise<boolean> {

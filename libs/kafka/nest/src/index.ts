@@ -28,5 +28,4 @@ export {
 } from './kafka-options.ts';
 export { KafkaModule } from './kafka.module.ts';
 export { readCompacted, type ReadCompactedOptions } from './read-compacted.ts';
-export { GroupWorker, type GroupWorkerOptions, retrying, type Retrying, type RetryingOptions } from './deprecated.ts';
 export { publishDeadLetter } from './dead-letter-topic.ts';

@@ -22,4 +22,3 @@ export type {
   TestClusterOptions,
   TestTopic,
 } from './types.ts';
-export type { PassedRequest, RequestAnswer } from './deprecated.ts';

@@ -5,7 +5,6 @@ import type { Clock, Timers } from '@seatlog/runtime';
 import { realClock, realTimers, realTurns } from '@seatlog/runtime/real-time';
 import { MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
 import { nodePlaces } from './broker-settings.ts';
-import { ClusterAliases } from './deprecated.ts';
 import { EmbeddedNode, type NodeEnvironment } from './embedded-node.ts';
 import { type LoggedRecord, loggedRecords, type RecordsOptions } from './logged-records.ts';
 import { withSockets } from './loopback-network.ts';
@@ -33,7 +32,7 @@ export async function createTestCluster(options: TestClusterOptions = {}): Promi
   }
 }
 
-class EmbeddedCluster extends ClusterAliases implements TestCluster {
+class EmbeddedCluster implements TestCluster {
   readonly clientOptions: ClientOptions;
   readonly #virtual: VirtualTime | null;
   readonly #clock: Clock;
@@ -45,7 +44,6 @@ class EmbeddedCluster extends ClusterAliases implements TestCluster {
   readonly #failures: unknown[] = [];
 
   constructor(options: TestClusterOptions) {
-    super();
     const { brokers = 1, brokerConfig = {}, listen = false, seed = 1, log } = options;
     if (![1, 3].includes(brokers)) throw new Error(`brokers is ${brokers}, but must be 1 or 3`);
     this.#virtual = options.clock === 'virtual' ? new VirtualTime() : null;

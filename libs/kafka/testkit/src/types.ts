@@ -1,5 +1,4 @@
 import type { ClientOptions } from '@seatlog/kafka-client';
-import type { DeprecatedClusterMethods } from './deprecated.ts';
 import type { LoggedRecord, RecordsOptions } from './logged-records.ts';
 import type { ApiName, HookResult, RequestHook } from './request-hooks.ts';
 
@@ -50,7 +49,7 @@ export interface RestartOptions {
   readonly crash?: boolean | 'process' | 'power';
 }
 
-export interface TestCluster extends AsyncDisposable, DeprecatedClusterMethods {
+export interface TestCluster extends AsyncDisposable {
   /** Options for `createClient`, which connect the client to this cluster in memory. */
   readonly clientOptions: ClientOptions;
   readonly brokers: readonly ClusterBroker[];

@@ -11,4 +11,4 @@ export { collectLog } from './collect/log-facts.ts';
 export type { AuditFacts } from './facts.ts';
 export { Journal, type JournalEntry, type ReservationOutcome, type StatusEntry } from './journal.ts';
 export { readJournal } from './read-journal.ts';
-export { type Rule, rules, type Violation, violation } from './violation.ts';
+export { type Rule, rules, type Violation } from './violation.ts';

@@ -7,7 +7,7 @@
  */
 export { eventJsonSchema } from './event-schema.ts';
 export { exportEvent } from './export-event.ts';
-export { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES, MAX_SEATS_PER_EVENT } from './limits.ts';
+export { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
 export { type InputFile, type ParsedEvent, parseEvent } from './parse-event.ts';
 export { EventFileError, formatProblem } from './problems.ts';
 export {

@@ -27,7 +27,7 @@ export default function consumer(tree, { name }) {
   if (isUsed) throw new Error(`A service, package, topic or group is already called "${name}". Choose another name.`);
 
   // The new service uses the same versions as this one. It also accepts later ones, because `npm ci` would otherwise fail
-  // after the merge of a release that updates them. The root's `overrides` do that for services of 0.11.0 and earlier.
+  // after the merge of a release that updates them.
   const model = lock.packages['apps/fulfilment'];
   const values = {
     name,

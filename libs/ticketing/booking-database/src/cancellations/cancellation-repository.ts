@@ -9,7 +9,7 @@ import {
 } from './cancel-orders.ts';
 import { pruneInbox, recordRefunds } from './record-refunds.ts';
 
-export const cancellationStatements = {
+const cancellationStatements = {
   cancelOrders,
   cancelEvent,
   cancelEventOfRefund,

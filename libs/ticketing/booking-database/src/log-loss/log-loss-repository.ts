@@ -2,7 +2,7 @@ import { repositoryOf } from '../connection/repository-of.ts';
 import { findUnrecordedOrders, rejectLostOrders, requestMissingMails } from './after-log-loss.ts';
 import { requestMissingRefunds } from './request-missing-refunds.ts';
 
-export const logLossStatements = {
+const logLossStatements = {
   findUnrecordedOrders,
   rejectLostOrders,
   requestMissingMails,

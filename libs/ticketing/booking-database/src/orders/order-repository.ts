@@ -1,5 +1,4 @@
 import { repositoryOf } from '../connection/repository-of.ts';
-import { formerOrderStatements } from '../deprecated.ts';
 import { applyReservationEvents } from './apply-reservation-events.ts';
 import { findRecorded, findRecordedOrders, readOrder, readOrderStates } from './read-order.ts';
 import { readOrderTimes } from './read-order-times.ts';
@@ -20,5 +19,4 @@ export class OrderRepository extends repositoryOf({
   readOrderTimes,
   recordOutcomes,
   findRecorded,
-  ...formerOrderStatements,
 }) {}
