@@ -81,7 +81,6 @@ async function prepareOrders(page: Page, plans: readonly SeatingPlan[]): Promise
     const status: ReservationStatus = {
       ...confirmed,
       orderId,
-      reservationId: orderId,
       eventId,
       seats,
       nextPollMs: null,

@@ -87,7 +87,7 @@ describe('the demo', () => {
     statusUrl = String(order['statusUrl']);
     await expect.poll(readOrder, WAIT).toMatchObject({ status: 'CONFIRMED' });
     // The console knows the journey of the order up to the seat map.
-    const journeyUrl = `${apps['console']}/api/journeys/${String(order['reservationId'])}`;
+    const journeyUrl = `${apps['console']}/api/journeys/${String(order['orderId'])}`;
     const lastHop = { what: 'seat-map', at: expect.any(Number), by: 'seat-projector' };
     await expect
       .poll(() => getJson(journeyUrl), WAIT)

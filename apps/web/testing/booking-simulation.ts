@@ -178,7 +178,6 @@ export class BookingSimulation {
     const { reservation, status, reason } = this.#requireOrder(token);
     return {
       orderId: reservation.orderId,
-      reservationId: reservation.orderId,
       eventId: this.#options.hall.plan.eventId,
       status,
       reason,
@@ -221,7 +220,6 @@ export class BookingSimulation {
     const orderId = randomUUID();
     const reservation: AcceptedReservation = {
       orderId,
-      reservationId: orderId,
       token,
       statusUrl: `/reservations/${token}`,
       seats: seats.map((seatId) => ({ seatId, reservationId: randomUUID(), price: this.#priceOf(seatId) })),

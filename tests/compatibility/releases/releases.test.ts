@@ -222,7 +222,9 @@ function testRelease(release: string): void {
   it('has sessions, idempotency keys, seat locks and tokens that still work', async () => {
     const { request, response } = expected.accepted;
     const retry = await placeOrder(api, request);
-    expect(retry).toMatchObject({ status: 202, body: response });
+    // Every release up to 0.13.0 has sent the id of the order as `reservationId`.
+    const { reservationId, ...stored } = response as Record<string, unknown>;
+    expect(retry).toMatchObject({ status: 202, body: { orderId: reservationId, ...stored } });
 
     const { seats, userId } = JSON.parse(request.body) as { seats: string[]; userId: string };
     const otherCard = { ...request, body: request.body.replace('tok_ok', 'tok_other') };

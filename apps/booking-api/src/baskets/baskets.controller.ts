@@ -5,7 +5,6 @@ import {
   basketRequestSchema,
   basketSchema,
   currentBasketSchema,
-  departureSchema,
   extensionRequestSchema,
   extensionSchema,
   type Basket,
@@ -16,7 +15,6 @@ import {
 import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
-import { InLane } from '../http/lanes.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
 import { BasketService } from './basket.service.ts';
 
@@ -120,21 +118,4 @@ export class BasketsController {
   ): Promise<Extension> {
     return this.baskets.extend(sessionId, eventId, token);
   }
-
-  @Post('departure')
-  @InLane('express')
-  @HttpCode(204)
-  @ApiOperation({
-    summary: 'Report that the page with the basket has closed',
-    description: 'Has no effect, because a basket keeps its seats until its deadline.',
-    deprecated: true,
-  })
-  @ApiResponse({ status: 204, description: 'Done' })
-  @ApiBuyerSession()
-  @ApiProblems('VALIDATION', 'BODY_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE')
-  depart(
-    @BuyerSession() _sessionId: string,
-    @Param('id', { schema: eventIdSchema }) _eventId: string,
-    @Body({ schema: departureSchema }) _departure: z.infer<typeof departureSchema>,
-  ): void {}
 }

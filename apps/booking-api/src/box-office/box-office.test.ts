@@ -73,7 +73,7 @@ it('E21: a blocked seat stays sold when Redis loses its data, and is blocked aga
   await api.redis.flushdb();
   api.repository.sold = await new CatalogueRepository(stored.database).readLiveReservations([BLOCKED]);
   await api.catalogue.refresh();
-  expect(await issue()).toMatchObject({ code: 'SEAT_TAKEN', seats: [{ state: 'SOLD' }] });
+  expect(await issue()).toMatchObject({ code: 'SEAT_TAKEN', seats: [BLOCKED] });
 
   await new CancellationRepository(stored.database).cancelOrders([orderId], 'OPERATOR');
   await api.reset();
@@ -134,7 +134,7 @@ it('E21: frees the seats of an order that was not written, and resumes one whose
 
 it('E21, E12: takes no seat from a buyer, and needs the operator secret', async () => {
   await reserve(api.app, { seats: [seat(1)] });
-  expect(await issue({ seats: [seat(1), BLOCKED] })).toMatchObject({ seats: [{ seatId: seat(1), state: 'HELD' }] });
+  expect(await issue({ seats: [seat(1), BLOCKED] })).toMatchObject({ seats: [seat(1)] });
   expect((await issue({ seats: [seat(11)] })).code).toBe('NOT_FOUND');
   expect((await issue({}, 'wrong')).code).toBe('OPERATOR_REQUIRED');
   expect((await issue()).status).toBe(202);

@@ -29,8 +29,7 @@ export class RespondStep {
   ) {}
 
   async respond(order: LockedOrder, payment: Payment, written: readonly WrittenRecord[]): Promise<CheckoutResponse> {
-    const records = order.request.command.isSessionDerived ? undefined : written;
-    const body = await order.request.command.timer.measure('store', this.#store(order, records, payment));
+    const body = await order.request.command.timer.measure('store', this.#store(order, written, payment));
     const resumed = order.type !== 'acquired';
     // Logged at debug level, because an info line per order would cost a sixth of its CPU time.
     this.logger[resumed ? 'info' : 'debug'](
@@ -75,7 +74,6 @@ function toResponse({ order, token, lockedUntil, records }: Acceptance): Accepte
   const { orderId, currency } = order;
   return {
     orderId,
-    reservationId: orderId,
     token,
     statusUrl: `/reservations/${token}`,
     seats: order.seats.map(({ seatId, amount }) => ({
@@ -95,8 +93,8 @@ function toResponse({ order, token, lockedUntil, records }: Acceptance): Accepte
   };
 }
 
-/** Releases up to 0.2.0 stored responses without `orderId`. */
+/** Releases up to 0.2.0 stored the id of the order as `reservationId`. */
 function withOrderId(response: string): AcceptedReservation {
-  const accepted = JSON.parse(response) as AcceptedReservation;
-  return { ...accepted, orderId: accepted.reservationId };
+  const { reservationId, ...accepted } = JSON.parse(response) as AcceptedReservation & { reservationId: string };
+  return { ...accepted, orderId: reservationId };
 }

@@ -26,17 +26,16 @@ describe('POST /events/:id/reservations', () => {
     expect(response.headers['server-timing']).toMatch(
       /^lock;dur=[\d.]+, payment;dur=[\d.]+, publish;dur=[\d.]+, store;dur=[\d.]+, total;dur=[\d.]+, gate;dur=[\d.]+, api;desc="\w{8}"$/,
     );
-    const { reservationId, token } = response.body as { reservationId: string; token: string };
+    const { orderId, token } = response.body as { orderId: string; token: string };
     const order = verifyStatusToken(token, TOKEN_SECRET);
-    expect(order).toMatchObject({ orderId: reservationId, userId: 'ann', currency: 'EUR' });
+    expect(order).toMatchObject({ orderId, userId: 'ann', currency: 'EUR' });
     expect(response.body).toEqual({
-      orderId: reservationId,
-      reservationId,
+      orderId,
       token,
       statusUrl: `/reservations/${token}`,
       seats: [1, 2].map((number) => ({
         seatId: seat(number),
-        reservationId: reservationIdOf(reservationId, seat(number)),
+        reservationId: reservationIdOf(orderId, seat(number)),
         price: { amount: PRICE, currency: 'EUR' },
       })),
       total: { amount: 2 * PRICE, currency: 'EUR' },
@@ -51,10 +50,10 @@ describe('POST /events/:id/reservations', () => {
       [seat(1), epochs?.[0]],
       [seat(2), epochs?.[1]],
     ]);
-    expect(fixture.payments.authorized).toMatchObject([{ amount: 2 * PRICE, orderId: reservationId }]);
+    expect(fixture.payments.authorized).toMatchObject([{ amount: 2 * PRICE, orderId }]);
     expect(await stateOf(1)).toMatchObject({ state: 'HELD' });
     expect(fixture.log.find((line) => line['msg'] === 'reservation accepted')).toMatchObject({
-      orderId: reservationId,
+      orderId,
     });
   });
 
@@ -165,7 +164,7 @@ describe('POST /events/:id/reservations', () => {
     expect((await reserve(fixture.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
     expect((await reserve(fixture.app)).body['code']).toBe('RESERVATION_UNKNOWN');
     const resolved = await reserve(fixture.app);
-    expect(resolved).toMatchObject({ status: 202, body: { reservationId: unknown.body['reservationId'] } });
+    expect(resolved).toMatchObject({ status: 202, body: { orderId: unknown.body['orderId'] } });
     // The same event was published twice, and paid for under one attempt.
     const [first, second] = fixture.publisher.written;
     expect(second).toMatchObject({ reservationId: first?.reservationId, epoch: first?.epoch });
@@ -191,7 +190,7 @@ describe('POST /events/:id/reservations', () => {
     expect((await reserve(shortLease.app, other)).body['code']).toBe('RESERVATION_UNKNOWN');
     expect((await reserve(shortLease.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
     await until(async () => (await reserve(shortLease.app)).status === 202);
-    expect((await reserve(shortLease.app)).body['reservationId']).toBe(first.body['reservationId']);
+    expect((await reserve(shortLease.app)).body['orderId']).toBe(first.body['orderId']);
   });
 
   it('F64: after a crash of the API, the seat is free when the TTL expires, and a retry with the same key succeeds', async () => {
@@ -249,7 +248,7 @@ describe('POST /events/:id/reservations', () => {
     await fixture.redis.hset(key ?? '', 'lease', '0');
     const second = await reserve(fixture.app);
     expect(second.status).toBe(202);
-    expect(second.body['reservationId']).toBe(first.body['reservationId']);
+    expect(second.body['orderId']).toBe(first.body['orderId']);
     expect(second.body['token']).toBe(first.body['token']);
   });
 
@@ -272,13 +271,13 @@ describe('POST /events/:id/reservations', () => {
   it('recognises the request and the response that an earlier release has stored', async () => {
     const stored = { type: 'completed', response: '{"reservationId":"r"}' } as const;
     using acquire = vi.spyOn(fixture.seatLock, 'acquire').mockResolvedValue(stored);
-    expect((await reserve(fixture.app, { body: order })).body).toEqual({ orderId: 'r', reservationId: 'r' });
+    expect((await reserve(fixture.app, { body: order })).body).toEqual({ orderId: 'r' });
     expect(acquire.mock.lastCall?.[0].fingerprint).toBe(requestFingerprint(['card', 'tok_ok', seat(1)]));
   });
 
   it('names the session of an order in the log and in Redis only if the client has one', async () => {
     const { body } = await reserve(fixture.app, { buyer: null });
-    expect([body['records'], await fixture.redis.keys('*orders*')]).toEqual([undefined, []]);
+    expect([body['records'], await fixture.redis.keys('*orders*')]).toEqual([[expect.anything()], []]);
     await reserve(fixture.app, { seats: [seat(2)] });
     expect(fixture.publisher.written.map((event) => JSON.stringify(event).includes('sessionId'))).toEqual([
       false,

@@ -164,7 +164,7 @@ describe('an order that has stopped', () => {
 
   it('tells the client which order to retry, and when', async () => {
     const problemOf = (failure: object) => checkoutOf('new').handle(new StepFailure(failure as never));
-    const ids = { orderId: 'o', reservationId: 'o' };
+    const ids = { orderId: 'o' };
     expect((await problemOf(failures.unknown)).members).toEqual(ids);
     expect((await problemOf(failures.processing)).members).toMatchObject(ids);
     expect((await problemOf(failures['rate-limited'])).retryAfterSeconds).toBe(3);

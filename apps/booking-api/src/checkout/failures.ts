@@ -197,5 +197,5 @@ function isOfEarlierRequest({ type, request, challenge }: LockedOrder, reason: s
 }
 
 function unknownProblem({ orderId }: LockedOrder): BookingProblem {
-  return new BookingProblem('RESERVATION_UNKNOWN', undefined, { members: { orderId, reservationId: orderId } });
+  return new BookingProblem('RESERVATION_UNKNOWN', undefined, { members: { orderId } });
 }

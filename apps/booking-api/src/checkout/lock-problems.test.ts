@@ -61,8 +61,7 @@ it('names the field or the seat that is refused', () => {
     refusalOf(check(command), [{ seatId: SEAT, amount }], true)?.members;
   expect(membersOf({ seats: [SEAT, PARKED] })).toMatchObject({ issues: [{ field: 'seats' }] });
   expect(membersOf({}, 1)).toMatchObject({ issues: [{ field: 'payment' }] });
-  const seats = [{ seatId: PARKED, state: 'HELD', heldByYou: false }];
-  expect(membersOf({ seats: [PARKED], isSessionDerived: true })).toEqual({ seats });
+  expect(membersOf({ seats: [PARKED], isSessionDerived: true })).toEqual({ seats: [PARKED] });
   expect(check({}, { requireContact: true }).refusal?.message).toBe('name, email: required for this event');
 });
 

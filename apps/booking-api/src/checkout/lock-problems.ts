@@ -1,6 +1,6 @@
 /** The responses to orders that get no seats. */
 import { BookingProblem } from '@seatlog/booking';
-import type { AcquireResult, OverLimit, TakenSeat } from '@seatlog/seat-lock';
+import type { AcquireResult, OverLimit } from '@seatlog/seat-lock';
 import { type CheckedRequest, type PricedSeat, totalOf } from './order.ts';
 
 type Refusal = Exclude<AcquireResult, { readonly type: 'acquired' | 'resumed' | 'joined' | 'sold' | 'completed' }>;
@@ -21,7 +21,7 @@ export function lockProblem(refusal: Refusal, request: CheckedRequest): BookingP
       if (request.refusal?.code === 'VALIDATION') return request.refusal;
       return new BookingProblem(request.mayStart || request.command.resumption ? 'BASKET_GONE' : 'PLACE_REQUIRED');
     case 'taken':
-      return takenProblem(refusal.seats, request);
+      return takenProblem(refusal.seats.map(({ seatId }) => seatId));
   }
 }
 
@@ -60,12 +60,9 @@ function totalProblem({ command, entry }: CheckedRequest, seats: readonly Priced
 
 function parkedSeatsProblem(request: CheckedRequest): BookingProblem | null {
   const parked = request.seatIds.filter((seatId) => request.entry.parkedSeats.has(seatId));
-  const taken = parked.map((seatId): TakenSeat => ({ seatId, state: 'HELD', heldByYou: false }));
-  return taken.length === 0 ? null : takenProblem(taken, request);
+  return parked.length === 0 ? null : takenProblem(parked);
 }
 
-function takenProblem(taken: readonly TakenSeat[], { command }: CheckedRequest): BookingProblem {
-  const seatIds = taken.map(({ seatId }) => seatId);
-  const members = { seats: command.isSessionDerived ? taken : seatIds };
-  return new BookingProblem('SEAT_TAKEN', `Seats already taken: ${seatIds.join(', ')}`, { members });
+function takenProblem(seats: readonly string[]): BookingProblem {
+  return new BookingProblem('SEAT_TAKEN', `Seats already taken: ${seats.join(', ')}`, { members: { seats } });
 }

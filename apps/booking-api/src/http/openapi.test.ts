@@ -47,7 +47,6 @@ describe('OpenAPI documentation', () => {
       'get /waiting-room/{id}',
       'post /door/events/{id}/scans',
       'post /events/{id}/basket/best',
-      'post /events/{id}/basket/departure',
       'post /events/{id}/basket/extension',
       'post /events/{id}/challenges/{orderId}',
       'post /events/{id}/reservations',
@@ -83,7 +82,6 @@ describe('OpenAPI documentation', () => {
     ).toEqual([
       'post /door/events/{id}/scans',
       'post /events/{id}/basket/best',
-      'post /events/{id}/basket/departure',
       'post /events/{id}/basket/extension',
       'post /events/{id}/reservations',
       'post /reservations/{token}/returns',

@@ -148,8 +148,8 @@ describe('admission over HTTP', () => {
     const metrics = (await fixture.app.inject({ method: 'GET', url: '/metrics' })).body;
     expect(metrics).toContain('booking_reservation_requests_total{outcome="OVERLOADED",service="booking-api"} 1');
     expect(metrics).toContain('booking_reservation_requests_total{outcome="accepted",service="booking-api"} 3');
-    expect(metrics).toContain('booking_reservations_under_way{service="booking-api"} 0');
-    expect(metrics).toContain('booking_reads_under_way{service="booking-api"} 0');
+    expect(metrics).toContain('booking_reservations_in_flight{service="booking-api"} 0');
+    expect(metrics).toContain('booking_reads_in_flight{service="booking-api"} 0');
   });
 
   it('F70: rejects reservations while the worker is too far behind', async () => {

@@ -99,12 +99,6 @@ export class Gates implements ProcessLoad {
     );
     gauge('booking_connections', 'Open connections of clients', () => adapterHost.httpAdapter.connections.count);
     gauge('booking_reads_in_flight', 'Read requests in flight', () => this.reads.inFlight);
-    gauge(
-      'booking_reservations_under_way',
-      'Deprecated: use booking_reservations_in_flight',
-      () => this.reservations.inFlight,
-    );
-    gauge('booking_reads_under_way', 'Deprecated: use booking_reads_in_flight', () => this.reads.inFlight);
     gauge('booking_backlog_records', 'Records that the reservation worker has not processed yet', () => backlog.lag);
     gauge(
       'booking_backlog_drain_ms',

@@ -8,15 +8,15 @@ import { apiFixture, get, PRICE, reserve, seat, TOKEN_SECRET } from '../testing/
 describe('reservation by token', () => {
   const fixture = fixtureOfSuite(apiFixture);
   let token: string;
-  let reservationId: string;
+  let orderId: string;
   beforeAll(async () => {
     const { body } = await reserve(fixture.app, { seats: [seat(1), seat(2)] });
     token = String(body['token']);
-    reservationId = String(body['reservationId']);
+    orderId = String(body['orderId']);
   });
 
   const recorded = (state: Partial<OrderState>): OrderState => ({
-    orderId: reservationId,
+    orderId,
     eventId: 'gala',
     userId: 'ann',
     status: 'PENDING',
@@ -43,7 +43,7 @@ describe('reservation by token', () => {
     const response = await get(fixture.app, `/reservations/${token}`);
     expect(response).toMatchObject({
       status: 200,
-      body: { reservationId, status: 'PENDING', nextPollMs: expect.any(Number) },
+      body: { orderId, status: 'PENDING', nextPollMs: expect.any(Number) },
       headers: { 'cache-control': 'no-store' },
     });
     expect(response.body['seats']).toMatchObject([
@@ -79,15 +79,13 @@ describe('reservation by token', () => {
     };
     expect(await afterReads(() => now.mockReturnValue(Date.now() + 1000))).toMatchObject({ status: 'PENDING' });
     // This fixture has no database for the tickets.
-    const confirmed = await afterReads(() =>
-      fixture.repository.orders.set(reservationId, recorded({ status: 'CONFIRMED' })),
-    );
-    fixture.repository.orders.delete(reservationId);
+    const confirmed = await afterReads(() => fixture.repository.orders.set(orderId, recorded({ status: 'CONFIRMED' })));
+    fixture.repository.orders.delete(orderId);
     expect(confirmed).toMatchObject({ status: 'CONFIRMED', tickets: null });
   });
 
   it('shows the recorded seats while others are missing', async () => {
-    fixture.repository.orders.set(reservationId, recorded({}));
+    fixture.repository.orders.set(orderId, recorded({}));
     const { body } = await get(fixture.app, `/reservations/${token}`);
     expect(body).toMatchObject({
       status: 'PENDING',
@@ -99,13 +97,13 @@ describe('reservation by token', () => {
   });
 
   it('shows the outcome and the reason', async () => {
-    fixture.repository.orders.set(reservationId, recorded({ status: 'REJECTED', reason: 'SEAT_SOLD' }));
+    fixture.repository.orders.set(orderId, recorded({ status: 'REJECTED', reason: 'SEAT_SOLD' }));
     const { body } = await get(fixture.app, `/reservations/${token}`);
     expect(body).toMatchObject({ status: 'REJECTED', reason: 'SEAT_SOLD', nextPollMs: null });
   });
 
   it('responds 503 while the database is unavailable', async () => {
-    fixture.repository.orders.set(reservationId, new Error('unavailable'));
+    fixture.repository.orders.set(orderId, new Error('unavailable'));
     const response = await get(fixture.app, `/reservations/${token}`);
     expect(response).toMatchObject({ status: 503, body: { code: 'STATUS_UNAVAILABLE' } });
     expect(response.headers['retry-after']).toBeDefined();
@@ -128,7 +126,7 @@ describe('reservation by token', () => {
     const response = await get(fixture.app, `/reservations/${token}`, 'DELETE');
     expect(response).toMatchObject({
       status: 202,
-      body: { reservationId, statusUrl: `/reservations/${token}` },
+      body: { orderId, statusUrl: `/reservations/${token}` },
       headers: { 'server-timing': expect.stringMatching(/^publish;dur=[\d.]+, total;dur=[\d.]+$/) },
     });
     expect(fixture.publisher.written).toMatchObject(
@@ -156,10 +154,10 @@ describe('reservation by token', () => {
         { ...first!, ...change },
         { ...first!, seatId: seat(2) },
       ];
-      fixture.repository.orders.set(reservationId, recorded({ status: 'CONFIRMED', seats }));
+      fixture.repository.orders.set(orderId, recorded({ status: 'CONFIRMED', seats }));
     };
     fixture.publisher.written.length = 0;
-    fixture.repository.orders.set(reservationId, recorded({}));
+    fixture.repository.orders.set(orderId, recorded({}));
     expect([await returnSeats(1), await returnSeats(3), await returnSeats()]).toEqual([
       'NOT_CONFIRMED',
       'VALIDATION',
@@ -176,16 +174,16 @@ describe('reservation by token', () => {
       { refund: 'on-its-way' },
       { refund: null },
     ]);
-    fixture.repository.orders.set(reservationId, recorded({}));
+    fixture.repository.orders.set(orderId, recorded({}));
   });
 
   it('DELETE of an order that has ended publishes nothing', async () => {
-    const previous = fixture.repository.orders.get(reservationId);
-    fixture.repository.orders.set(reservationId, recorded({ status: 'CANCELLED', reason: 'BUYER' }));
+    const previous = fixture.repository.orders.get(orderId);
+    fixture.repository.orders.set(orderId, recorded({ status: 'CANCELLED', reason: 'BUYER' }));
     const { calls } = fixture.publisher;
     expect(await get(fixture.app, `/reservations/${token}`, 'DELETE')).toMatchObject({ status: 202 });
     expect(fixture.publisher.calls).toBe(calls);
-    fixture.repository.orders.set(reservationId, previous ?? recorded({}));
+    fixture.repository.orders.set(orderId, previous ?? recorded({}));
   });
 
   it.each(['not-written', 'unknown'] as const)('DELETE, %s: responds 503, and can be retried', async (outcome) => {

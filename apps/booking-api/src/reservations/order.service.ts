@@ -202,7 +202,6 @@ function toStatusView(
   const issuedAs = issueKindOf(state?.paymentReference);
   return {
     orderId,
-    reservationId: orderId,
     eventId: order.eventId,
     status,
     reason: state?.reason ?? null,

@@ -92,5 +92,5 @@ function accepted(
   stepTimer: StepTimer,
 ): AcceptedCancellation {
   void reply.header('server-timing', stepTimer.toHeader());
-  return { orderId, reservationId: orderId, statusUrl: `/reservations/${token}` };
+  return { orderId, statusUrl: `/reservations/${token}` };
 }

@@ -226,15 +226,12 @@ it('Q5: admits nobody until the worker has caught up', async () => {
   await turnOf(api, 'ann');
 });
 
-it('T8: accepts the reports of closed pages that release 0.7.0 sends and stores, and keeps the basket', async () => {
+it('T8: reads the reports of closed pages that release 0.7.0 has stored, and keeps the basket', async () => {
   const api = await startApi();
   await openQueue(api);
   await turnOf(api, 'ann');
   const { now } = await putBasket(api, 'ann', { seats: [seat(1)] });
   const request = { url: `/events/${EVENT}/basket`, headers: sessionHeader('ann') };
-  const depart = (seenAt: unknown) =>
-    api.app.inject({ ...request, method: 'POST', url: `${request.url}/departure`, payload: { seenAt } });
-  expect([(await depart('today')).statusCode, (await depart(now)).statusCode]).toEqual([400, 204]);
 
   const { queueId } = (await join(api, 'bob')).queue;
   const present = { type: 'Present', eventId: EVENT, queueId, at: now, numbers: [4] };

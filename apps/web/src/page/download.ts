@@ -22,10 +22,8 @@ export async function download(url: string, name: string): Promise<boolean> {
 }
 
 /** `door-list-hamlet-2035-05-19-1430.csv`. The rows of a list do not say which performance it is for. */
-export function csvName(list: string, event: Partial<Performance> & { readonly eventId: string }): string {
+export function csvName(list: string, event: Performance & { readonly eventId: string }): string {
   const { eventId, startsAt, timeZone } = event;
-  // An API of 0.10.0 sends the door no start.
-  if (startsAt === undefined) return `${list}-${eventId}.csv`;
   const [day, hour, minute] = venueClock({ startsAt, timeZone }).toISOString().split(/[T:]/);
   return `${list}-${eventId}-${day}-${hour}${minute}.csv`;
 }

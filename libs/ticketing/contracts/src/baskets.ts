@@ -10,17 +10,6 @@ export const basketRequestSchema = z
 
 export const extensionRequestSchema = z.object({ token: basketTokenSchema }).meta({ id: 'ExtensionRequest' });
 
-/** `POST /events/:id/basket/departure`, which is deprecated. */
-export const departureSchema = z
-  .object({
-    seenAt: z
-      .int()
-      .min(0)
-      .max(2 ** 52)
-      .describe('The field `now` of the latest response with the basket that this page got'),
-  })
-  .meta({ id: 'Departure' });
-
 export const extensionSchema = z.object({
   /** End of the hold. `POST /events/:id/basket/extension` extends it, and so can a failed payment. */
   heldUntil: z.int(),

@@ -67,14 +67,9 @@ export const idempotencyKeySchema = z
   .max(MAX_IDEMPOTENCY_KEY_LENGTH)
   .regex(/^[\x21-\x7e]+$/);
 
-export const orderIdFields = {
-  orderId: z.uuid(),
-  reservationId: z.uuid().meta({ description: 'Former name of `orderId`', deprecated: true }),
-};
-
 export const acceptedReservationSchema = z
   .object({
-    ...orderIdFields,
+    orderId: z.uuid(),
     token: z.string().meta({ description: 'Grants access to read and cancel the reservation; keep it secret' }),
     statusUrl: z.string(),
     seats: z.array(z.object({ seatId: seatIdSchema, reservationId: z.uuid(), price: moneySchema })),
@@ -84,8 +79,7 @@ export const acceptedReservationSchema = z
       .array(z.object({ seatId: seatIdSchema, partition: z.int(), offset: z.int() }))
       .optional()
       .meta({
-        description:
-          'Records of `reservation-events`. Missing if the order has no session, or if Redis has lost the original response',
+        description: 'Records of `reservation-events`. Missing if Redis has lost the original response',
       }),
   })
   .meta({ id: 'AcceptedReservation' });
@@ -93,7 +87,7 @@ export const acceptedReservationSchema = z
 /** `GET /reservations/:token`. `DELETE` cancels the order. */
 export const reservationStatusSchema = z
   .object({
-    ...orderIdFields,
+    orderId: z.uuid(),
     eventId: z.string(),
     status: z.enum(orderStatuses),
     reason: z
@@ -146,7 +140,7 @@ export const returnRequestSchema = z
   .meta({ id: 'ReturnRequest' });
 
 export const cancellationSchema = z
-  .object({ ...orderIdFields, statusUrl: z.string() })
+  .object({ orderId: z.uuid(), statusUrl: z.string() })
   .meta({ id: 'AcceptedCancellation' });
 
 /** `GET /reservations`: the orders of the session, latest first. */

@@ -1,8 +1,5 @@
 import { moneySchema, seatIdSchema, totalSchema } from '@seatlog/booking';
 import { z } from 'zod';
-import { orderIdFields } from './orders.ts';
-
-const takenSeatSchema = z.object({ seatId: seatIdSchema, state: z.enum(['HELD', 'SOLD']), heldByYou: z.boolean() });
 
 /** Body of every error response (RFC 9457). */
 export const problemSchema = z
@@ -17,13 +14,7 @@ export const problemSchema = z
       .array(z.object({ field: z.string(), message: z.string() }))
       .optional()
       .meta({ description: '`VALIDATION`: the invalid fields' }),
-    seats: z
-      .union([z.array(seatIdSchema), z.array(takenSeatSchema)])
-      .optional()
-      .meta({
-        description:
-          '`SEAT_TAKEN` and `NOT_FOUND`: the ids of the seats. `SEAT_TAKEN` lists objects if the order has no session',
-      }),
+    seats: z.array(seatIdSchema).optional().meta({ description: '`SEAT_TAKEN` and `NOT_FOUND`: the ids of the seats' }),
     reason: z.string().optional().meta({
       description:
         '`PAYMENT_DECLINED`: the reason of the payment provider. Otherwise `payment_processing` while the provider has not responded',
@@ -40,7 +31,6 @@ export const problemSchema = z
       .array(z.object({ seatId: seatIdSchema, price: moneySchema }))
       .optional()
       .meta({ description: '`TOTAL_CHANGED`: the current prices' }),
-    reservationId: orderIdFields.reservationId.optional(),
     holder: z
       .enum(['session', 'card', 'address'])
       .optional()

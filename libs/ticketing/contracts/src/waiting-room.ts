@@ -12,10 +12,10 @@ export const queueStatusSchema = z.object({
   places: z.int(),
   /** Highest number that has been called. Buyers who were away then are admitted when they request their place. */
   admitted: z.int(),
-  /** How many buyers have been admitted. Optional fields are missing in the responses of release 0.2.0. */
-  turns: z.int().optional(),
+  /** How many buyers have been admitted. */
+  turns: z.int(),
   /** Waiting buyers who are present. */
-  waiting: z.int().optional(),
+  waiting: z.int(),
   /** Average of the last minute. */
   admittedPerSecond: z.number(),
   seatsLeft: z.int().nullable(),
@@ -36,7 +36,7 @@ export const queueStatusSchema = z.object({
    * Read the status again after `msPerPlace` for each buyer ahead, within the limits. Request the place instead once
    * `checkInMs` have passed since you last did, or you count as gone.
    */
-  poll: z.object({ minMs: z.int(), maxMs: z.int(), msPerPlace: z.number(), checkInMs: z.int().optional() }),
+  poll: z.object({ minMs: z.int(), maxMs: z.int(), msPerPlace: z.number(), checkInMs: z.int() }),
   saleStartsAt: z.int().nullable(),
   now: z.int(),
 });

@@ -63,7 +63,7 @@ const request: Purchase = {
 const accepted: Reply = {
   status: 202,
   body: {
-    reservationId: 'order-1',
+    orderId: 'order-1',
     token: 'token-1',
     statusUrl: '/reservations/token-1',
     seats: [{ seatId: 'gala:A-1-1', reservationId: 'reservation-1' }],
@@ -123,7 +123,7 @@ describe('a buyer', () => {
   });
 
   it('does not treat a 202 without its fields, or an error without a code, as final', async () => {
-    const { buyer, journal } = await scriptedApi([{ status: 202, body: { reservationId: 'order-1' } }, accepted]);
+    const { buyer, journal } = await scriptedApi([{ status: 202, body: { orderId: 'order-1' } }, accepted]);
     await buyer.reserve(request);
     expect(journal.entries[0]).toMatchObject({ outcome: { type: 'unknown' } });
     const bare = await scriptedApi([{ status: 500, body: {} }]);
@@ -146,7 +146,7 @@ describe('a buyer', () => {
   it('cancels an order, and retries until the response is final', async () => {
     const { buyer, journal, seen } = await scriptedApi([
       problem(503, 'RESERVATION_UNKNOWN'),
-      { status: 202, body: { reservationId: 'order-1' } },
+      { status: 202, body: { orderId: 'order-1' } },
     ]);
     expect(await buyer.cancel(order)).toBe(true);
     expect(seen).toMatchObject([

@@ -194,7 +194,7 @@ export function interpretResponse(
   if (response.status !== 202) {
     return { type: 'refused', status: response.status, code: textOf(response, 'code') ?? 'NO_CODE' };
   }
-  const orderId = textOf(response, 'reservationId');
+  const orderId = textOf(response, 'orderId');
   const token = textOf(response, 'token');
   const statusUrl = textOf(response, 'statusUrl');
   const reservationIds = reservationIdsOf(response);

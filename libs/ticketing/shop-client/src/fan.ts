@@ -298,11 +298,6 @@ export class Fan extends Visit {
       if (response.status !== 200) return failed('the status of their order did not load');
       const { status, nextPollMs, tickets } = response.body as unknown as ReservationStatus;
       if (tickets) break;
-      if (status === 'CONFIRMED' && tickets === undefined) {
-        // The page of an earlier release requests the tickets separately.
-        if ((await this.#api.status(`${order.statusUrl}/tickets`)).status === 200) break;
-        return failed('their tickets did not load');
-      }
       if (status !== 'PENDING' && status !== 'CONFIRMED') return failed(`their order was ${status.toLowerCase()}`);
       if (!(await pause(nextPollMs ?? TICKETS_POLL_MS))) return failed('their order got no tickets');
     }

@@ -54,7 +54,7 @@ export async function waitForTurn(visit: QueueVisit, first: Place | null): Promi
     const delayMs = Math.min(maxMs, Math.max(minMs, ahead * msPerPlace)) * (1 - (visit.jitter?.() ?? 0));
     if (!(await visit.pause(delayMs))) return null;
     sinceCheckInMs += delayMs;
-    if (number !== null && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity)) {
+    if (number !== null && sinceCheckInMs >= queue.poll.checkInMs) {
       place = await checkIn();
       continue;
     }
@@ -65,7 +65,7 @@ export async function waitForTurn(visit: QueueVisit, first: Place | null): Promi
     const isDue = number === null ? status.phase !== 'before-draw' : number <= status.admitted;
     if (isDue || status.queueId !== queue.queueId) place = await checkIn();
     else if (place.ahead === undefined) place = { ...place, queue: status };
-    else place = { ...place, queue: status, ahead: ahead - ((status.turns ?? 0) - (queue.turns ?? 0)) };
+    else place = { ...place, queue: status, ahead: ahead - (status.turns - queue.turns) };
   }
   return place;
 }

@@ -6,7 +6,6 @@ import { countOf, formatMoney } from '../../page/formats.ts';
 import { type Failure, isRefusal, sendRequest } from '../../page/http.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { FailureMessage, Loading, Page } from '../page.tsx';
-import { performanceOf } from '../performance-of.ts';
 import styles from './box-office.module.css';
 import { IssuedOrder } from './issued-order.tsx';
 import { SeatButtons } from './seat-buttons.tsx';
@@ -41,13 +40,13 @@ export default function BoxOfficePage() {
   };
   return (
     <Page
-      title={`Box office of ${performanceOf(offer)}`}
+      title={`Box office of ${offer.performance}`}
       where={
         <>
           <a href={`/sale?event=${eventId}`}>Sale</a> <b>Box office</b>
         </>
       }
-      heading={`Issue tickets for ${performanceOf(offer)}`}
+      heading={`Issue tickets for ${offer.performance}`}
       lead="This also works for blocked seats, and before and after the online sale. No card is charged."
     >
       <FailureMessage failure={failure} />
@@ -154,14 +153,12 @@ function explained(failure: Failure, chosen: readonly OfferedSeat[]): Failure {
   const { problem } = failure;
   if (problem === null) return failure;
   const say = (detail: string, hint: string): Failure => ({ ...failure, problem: { ...problem, detail, hint } });
-  const taken = (problem.seats ?? []).flatMap((seat) => {
-    if (typeof seat === 'string') return [];
-    const place = chosen.find(({ seatId }) => seatId === seat.seatId)?.place ?? seat.seatId;
-    return `${place} ${seat.state === 'SOLD' ? 'has been sold' : 'is held by a buyer at the moment'}.`;
-  });
-  if (taken.length > 0) return say(taken.join(' '), 'Nothing was issued.');
   const detail = problem.detail.replace(/\.?$/, '.');
   switch (problem.code) {
+    case 'SEAT_TAKEN': {
+      const places = (problem.seats ?? []).map((id) => chosen.find(({ seatId }) => seatId === id)?.place ?? id);
+      return say(places.map((place) => `${place} is sold, or held by a buyer.`).join(' '), 'Nothing was issued.');
+    }
     case 'TOTAL_CHANGED':
       return say('A price has changed, so nothing was issued.', 'Remove the seats, and choose them again.');
     case 'IDEMPOTENCY_MISMATCH':

@@ -6,7 +6,6 @@ import { TicketLink } from '../box-office/issued-order.tsx';
 import { formatDateTime } from '../../page/formats.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { Dialog } from '../../theme/dialog.tsx';
-import { performanceOf } from '../performance-of.ts';
 import { OrderPayments } from './order-payments.tsx';
 import { buyerOf, describeMail, describeTicket, statusOf, totalOf } from './order-texts.ts';
 import styles from './orders.module.css';
@@ -25,7 +24,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
   const number = order.orderId.slice(0, 8);
   return (
     <Page
-      title={`Order ${number} for ${performanceOf(order)}`}
+      title={`Order ${number} for ${order.performance}`}
       where={
         <>
           <a href="/orders">Orders</a> <b class="mono">{number}</b>
@@ -36,7 +35,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
           <bdi>{buyerOf(order)}</bdi>: {statusOf(order).toLowerCase()}
         </>
       }
-      lead={`${performanceOf(order)}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
+      lead={`${order.performance}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
     >
       <FailureMessage failure={failure} />
       {order.details?.map((line) => (
@@ -158,7 +157,7 @@ function Cancellation({ order, onChange }: PartProps) {
       {isAsking && (
         <Dialog title="Cancel this order?" onClose={() => setAsking(false)}>
           <p>
-            <b>{performanceOf(order)}</b>
+            <b>{order.performance}</b>
           </p>
           <p>
             {money} The tickets become invalid, and the seats are on sale again unless they are blocked.

@@ -1,7 +1,6 @@
 import type { OperatorOrderDetails, PaymentStep } from '@seatlog/contracts';
 import { formatDateTime, formatMoney } from '../../page/formats.ts';
 import { RefundActions } from '../back-office/refund-actions.tsx';
-import { performanceOf } from '../performance-of.ts';
 import styles from './orders.module.css';
 
 const STEPS: Readonly<Record<PaymentStep['type'], string>> = {
@@ -59,7 +58,7 @@ export function OrderPayments({
           </ol>
           {hasFailedRefund && (
             <RefundActions
-              performance={performanceOf(order)}
+              performance={order.performance}
               orderId={orderId}
               reference={reference}
               hasFailed

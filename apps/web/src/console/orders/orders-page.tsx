@@ -6,7 +6,6 @@ import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
 import { countOf, formatDateTime } from '../../page/formats.ts';
 import { QrCode } from '../../page/qr-code.tsx';
 import { usePolled } from '../../page/use-polled.ts';
-import { performanceOf } from '../performance-of.ts';
 import { buyerOf, statusOf, totalOf } from './order-texts.ts';
 import styles from './orders.module.css';
 
@@ -102,7 +101,7 @@ function OrderTable({ orders }: { readonly orders: readonly OperatorOrder[] }) {
                 <bdi>{buyerOf(order)}</bdi>
               </td>
               <td>{order.email}</td>
-              <td class={styles['performance']}>{performanceOf(order)}</td>
+              <td class={styles['performance']}>{order.performance}</td>
               <td>{order.tickets.length}</td>
               <td>{totalOf(order, order.tickets)}</td>
               <td>{statusOf(order)}</td>

@@ -38,8 +38,7 @@ const listOrder = remembered('seatlog.door-list-order');
 export default function DoorPage() {
   const { value: events, failure } = usePolled<readonly DoorEvent[]>('/door/events', POLL_MS);
   const event = events?.find(({ eventId }) => eventId === chosenEventId.value);
-  // An API of 0.10.0 sends no start.
-  useTitle(event?.startsAt === undefined ? 'Door' : `Door of ${performanceName(event)}`);
+  useTitle(event === undefined ? 'Door' : `Door of ${performanceName(event)}`);
   return (
     <main class={styles['door']}>
       <header>

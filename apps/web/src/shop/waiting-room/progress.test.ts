@@ -11,7 +11,7 @@ const queue: QueueStatus = {
   admitted: 100,
   admittedPerSecond: 10,
   seatsLeft: 5000,
-  poll: { minMs: 1000, maxMs: 10_000, msPerPlace: 5 },
+  poll: { minMs: 1000, maxMs: 10_000, msPerPlace: 5, checkInMs: 15_000 },
   saleStartsAt: null,
   now: 0,
 };
@@ -65,8 +65,7 @@ it('Q8: does not alternate between prospects at their limits', () => {
 });
 
 it('L17: counts only the people ahead who are present, and checks in while it waits', () => {
-  const poll = { ...queue.poll, checkInMs: 15_000 };
-  const waiting = { ...place(6100, { turns: 90, poll }), ahead: 300 };
+  const waiting = { ...place(6100, { turns: 90 }), ahead: 300 };
   expect([140, 900].map((turns) => peopleAhead(withStatus(waiting, { ...queue, turns })))).toEqual([250, 0]);
   expect([14_999, 15_000].map((ms) => needsCheckIn(waiting, ms))).toEqual([false, true]);
 });

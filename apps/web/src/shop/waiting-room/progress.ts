@@ -7,7 +7,7 @@ export function peopleAhead({ number, ahead, queue }: Place): number {
 }
 
 export function withStatus(place: Place, queue: QueueStatus): Place {
-  const admitted = (queue.turns ?? 0) - (place.queue.turns ?? 0);
+  const admitted = queue.turns - place.queue.turns;
   return { ...place, queue, ...(place.ahead !== undefined && { ahead: Math.max(0, place.ahead - admitted) }) };
 }
 
@@ -24,7 +24,7 @@ export function isUnknownEvent({ status, problem }: Failure): boolean {
 export function needsCheckIn(place: Place, sinceCheckInMs: number): boolean {
   const { state, queue } = place;
   if (mayShop(place) || hasChanged(place, queue)) return true;
-  return state === 'waiting' && sinceCheckInMs >= (queue.poll.checkInMs ?? Infinity);
+  return state === 'waiting' && sinceCheckInMs >= queue.poll.checkInMs;
 }
 
 /** Returns whether the status implies that the place has another state now. */

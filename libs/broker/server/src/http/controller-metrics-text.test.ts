@@ -43,7 +43,6 @@ describe('the HTTP endpoints of a controller', () => {
       expect(metrics.get(`${controller}_activebrokercount`)).toBe(0);
       expect(metrics.get(`${controller}_fencedbrokercount`)).toBe(1);
       expect(metrics.get('kafka_server_raft_metrics_current_leader')).toBe(leader);
-      expect(metrics.get('kafka_server_raftmetrics_currentleader')).toBe(leader);
       expect(metrics.get('kafka_server_raft_metrics_current_epoch')).toBe(cluster.quorum(leader).leader.epoch);
       expect(metrics.get('process_uptime_seconds')).toBe(4);
     }

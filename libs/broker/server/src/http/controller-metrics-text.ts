@@ -63,9 +63,7 @@ export function writeController(text: PrometheusText, quorum: DescribedQuorum, m
 export function writeQuorum(text: PrometheusText, quorum: DescribedQuorum): void {
   const { leader, votedId, highWatermark, logEndOffset, voters } = quorum.description;
   const gauge = (name: string, help: string, samples: readonly Sample[] | number): void => {
-    const metric = `kafka_server_raft_metrics_${name}`;
-    text.gauge(metric, help, samples);
-    text.gauge(`kafka_server_raftmetrics_${name.replaceAll('_', '')}`, `Deprecated name of ${metric}.`, samples);
+    text.gauge(`kafka_server_raft_metrics_${name}`, help, samples);
   };
   gauge('current_leader', 'Node id of the leader of the metadata quorum; -1 if unknown.', leader.leaderId);
   gauge('current_epoch', 'Current epoch of the metadata quorum.', leader.epoch);

@@ -58,7 +58,7 @@ describe('dead letters', () => {
     await park(0, null);
     await resolveDeadLetters(fixture.database, seat(1), { action: 'replay', topic: 'shop-changes', now: NOW });
     expect(await fixture.database.selectFrom('outbox').selectAll().orderBy('id').execute()).toMatchObject([
-      { payload: { type: 'ParkedRecordResolved', topic: 'shop-changes' } },
+      { payload: { type: 'DeadLettersResolved', topic: 'shop-changes' } },
       { topic: 'shop-changes', record_key: seat(1), payload: change },
     ]);
     expect(await readDeadLetters(fixture.database)).toMatchObject([{ topic: reservationEvents.name }]);

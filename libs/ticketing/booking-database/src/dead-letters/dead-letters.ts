@@ -123,24 +123,12 @@ async function markResolved(
       while (left.length > 0) {
         const part = left.splice(0, MAX_RESOLVED_OFFSETS);
         const offsets = part.map(({ offset }) => offset);
-        const change = toResolution({ topic, partition, resolvedAt }, offsets);
+        const change: ShopChange = { type: 'DeadLettersResolved', version: 4, topic, partition, offsets, resolvedAt };
         if (await makeChange(transaction, change)) resolved.push(...part);
       }
     }
   }
   return resolved;
-}
-
-/** A single record gets a type that earlier releases can read too. */
-function toResolution(
-  { topic, ...fields }: { readonly topic: string; readonly partition: number; readonly resolvedAt: number },
-  offsets: number[],
-): Extract<ShopChange, { resolvedAt: number }> {
-  const [offset] = offsets;
-  if (offset === undefined || offsets.length > 1)
-    return { type: 'DeadLettersResolved', version: 4, topic, offsets, ...fields };
-  if (topic === reservationEvents.name) return { type: 'DeadLetterResolved', version: 2, offset, ...fields };
-  return { type: 'ParkedRecordResolved', version: 3, topic, offset, ...fields };
 }
 
 async function publishAgain(transaction: BookingTransaction, { topic, key, value }: DeadLetter): Promise<void> {

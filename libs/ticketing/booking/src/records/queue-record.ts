@@ -36,9 +36,9 @@ const apiLoadSchema = z.object({
   coreShare: z.number().positive(),
   /** The speed of that core in the warm-up of the process, up to 1 for a fast one. */
   coreSpeed: z.number().positive(),
-  /** Deprecated. Nothing reads these two, but release 0.8.0 needs them during a rolling upgrade. */
-  utilization: z.number(),
-  machineUtilization: z.number(),
+  /** Nothing reads these two. The schema of release 0.13.0 requires them, so they are written while it may run. */
+  utilization: z.number().optional(),
+  machineUtilization: z.number().optional(),
   /** The shop's pace from the console or the configuration. Missing for the automatic pace. */
   setPace: z.number().positive().optional(),
   /** Whether requests wait for the process, or its orders are slow. */
@@ -140,7 +140,7 @@ export const queueRecordSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('Entered'), ...placeFields }),
   z.object({ type: z.literal('Left'), ...placeFields, number: count }),
   z.object({ type: z.literal('Ordered'), ...placeFields, orderId: z.string() }),
-  /** Changes the setting of an event or the shop. `queueId` is 0 without a queue, and only releases up to 0.9.0 read it. */
+  /** Changes the setting of an event or the shop. `queueId` is 0 without a queue. */
   z.object({
     type: z.literal('Controlled'),
     ...queueFields,

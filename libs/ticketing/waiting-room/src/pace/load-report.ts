@@ -41,7 +41,7 @@ export function loadReport(readings: ApiReadings, { paceSetting, seatsPerBuyer }
   const tolerance = paceSetting === null ? 1 : TOLERANCE_WITH_SETTING;
   return {
     ...ofProcess,
-    // With these values, a process of release 0.8.0 keeps a cautious pace.
+    // A process of release 0.13.0 refuses a report without these two.
     utilization: 1,
     machineUtilization: 0,
     setPace: paceSetting ?? undefined,
