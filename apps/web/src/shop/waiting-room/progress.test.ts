@@ -9,6 +9,8 @@ const queue: QueueStatus = {
   queueId: 1,
   places: 9000,
   admitted: 100,
+  turns: 0,
+  waiting: 0,
   admittedPerSecond: 10,
   seatsLeft: 5000,
   poll: { minMs: 1000, maxMs: 10_000, msPerPlace: 5, checkInMs: 15_000 },
