@@ -27,7 +27,7 @@ describe('the cluster id', () => {
   it('is stored in the log directory', () => {
     const files = new MemoryFileSystem();
     files.makeDirectory('/logs');
-    files.editFile('/logs/meta.properties', () => Buffer.from('cluster.id=wlRg8jBZQhqo0Y-qbWmJZA\n'));
+    files.editFile('/logs/meta.properties', () => Buffer.from('node.id=1\ncluster.id=wlRg8jBZQhqo0Y-qbWmJZA\n'));
     expect(clusterId(oneOfSeveral, files)).toBe('wlRg8jBZQhqo0Y-qbWmJZA');
   });
 });
