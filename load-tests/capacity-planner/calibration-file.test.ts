@@ -22,9 +22,8 @@ describe('calibration files', () => {
     expect(readCalibration(file)).toEqual(calibration);
   });
 
-  it('may have a BOM, or be UTF-16', () => {
+  it('may have a BOM', () => {
     expect(read(`\uFEFF${text}`)).toEqual(calibration);
-    expect(read(Buffer.from(`\uFEFF${text}`, 'utf16le'))).toEqual(calibration);
   });
 
   it('without the cost of a poll charge half an arrival, and warn', () => {

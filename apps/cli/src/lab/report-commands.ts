@@ -18,7 +18,7 @@ import {
   unknownName,
   writeReports,
 } from '@seatlog/load-tests';
-import { CommandError, decodeCharacters, readInputFile, terminalText, trimSpaces } from '@seatlog/runtime';
+import { CommandError, readTextFile, terminalText, trimSpaces } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 
 const RUN = 'last, last~1, a name, an id from seatlog lab list, or the path of a folder';
@@ -91,9 +91,7 @@ function keep(name: string, path: string): string {
   mkdirSync(target.path, { recursive: true });
   for (const [file, text] of Object.entries(files)) target.write(file, text);
   const page = `${target.path}.md`;
-  const text = existsSync(page)
-    ? decodeCharacters(readInputFile(page), page)
-    : `# ${markdownText(run.plan.question ?? run.plan.name)}\n`;
+  const text = existsSync(page) ? readTextFile(page) : `# ${markdownText(run.plan.question ?? run.plan.name)}\n`;
   writeFileSync(page, pageWithFigures(text, target.read()));
   return `Kept ${run.plan.run} in ${target.path}.\nCheck that the text of ${page} agrees with its new figures.\n`;
 }

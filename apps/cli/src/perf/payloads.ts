@@ -24,7 +24,7 @@ export function randomPayloads(size: number): () => Uint8Array {
 /** Returns a source of random lines of a file. */
 export async function filePayloads(
   file: string,
-  options: Pick<LineOptions, 'delimiter' | 'raw' | 'note'>,
+  options: Pick<LineOptions, 'delimiter' | 'raw'>,
 ): Promise<() => Uint8Array> {
   const content = Buffer.from(readInputFile(file, { maxBytes: MAX_FILE_BYTES }));
   const limit = { maxLineBytes: MAX_RECORD_BYTES, limitHint: 'check the file and --payload-delimiter' };

@@ -26,7 +26,7 @@ function defineCommand(parent: CommandUnknownOpts) {
     .option('--record-size <bytes>', 'size of each value', bytes(0, MAX_RECORD_BYTES), 1024)
     .addOption(new Option('--payload-file <file>', 'send random lines of this file').conflicts('recordSize'))
     .option('--payload-delimiter <text>', 'end of a line', unescaped, '\n')
-    .option('--raw', 'send the bytes of the payload file unchanged')
+    .option('--raw', 'keep the carriage return of a payload that ends with CRLF')
     .option('--throughput <n>', 'records per second; -1 for no limit', integer(-1), -1)
     .option('--warmup-records <n>', 'also report the steady state after n records', integer(0), 0)
     .option('--reporting-interval <ms>', 'time between progress lines', milliseconds, 5000)
@@ -80,7 +80,6 @@ async function measure(context: Context, producer: Producer, topic: string, opti
       : await filePayloads(payloadFile, {
           delimiter: options.payloadDelimiter || '\n',
           raw: options.raw ?? false,
-          note: context.note,
         });
   const intervalMs = throughput > 0 ? 1000 / throughput : 0;
   // Kafka's tool counts from the actual send, so it omits the time by which a blocked producer falls behind.

@@ -3,24 +3,18 @@ import { expect, it } from 'vitest';
 import { inputLines, type LineOptions } from './input-lines.ts';
 
 async function linesOf(chunks: Iterable<Buffer>, options: Partial<LineOptions> = {}): Promise<Buffer[]> {
-  const defaults = { delimiter: '\n', raw: false, maxLineBytes: 100, limitHint: '', note() {} };
+  const defaults = { delimiter: '\n', raw: false, maxLineBytes: 100, limitHint: '' };
   return (await Array.fromAsync(inputLines(chunks, { ...defaults, ...options }))).flat();
 }
 
 const latin1 = (text: string) => Buffer.from(text, 'latin1');
 
-it.each([
-  ['CRLF', Buffer.from('a:Müller €\r\nb:\r\n')],
-  ['CR', Buffer.from('a:Müller €\rb:\r')],
-  ['a BOM', Buffer.from('\ufeffa:Müller €\nb:')],
-  ['UTF-16', Buffer.from('\ufeffa:Müller €\r\nb:\r\n', 'utf16le')],
-  ['UTF-16BE without a BOM', Buffer.from('a:Müller €\nb:\n', 'utf16le').swap16()],
-  ['Windows-1252', latin1('a:M\xfcller \x80\r\nb:\r\n')],
-])('reads text with %s', async (_, bytes) => {
+it('takes CRLF for the end of a line, also across chunks', async () => {
+  const bytes = Buffer.from('a:Müller €\r\nb:\r\n');
   expect((await linesOf([bytes.subarray(0, -1), bytes.subarray(-1)])).map(String)).toEqual(['a:Müller €', 'b:']);
 });
 
-it.each(['\xff\0', '\xff\xfe\x80', '\x01\0\x02\0\x03\0\x04\0\r', '\x08\x96\x01abc\r', 'a\rb'])(
+it.each(['\xff\0', '\xff\xfea\0b\0', '\xef\xbb\xbfa', 'M\xfcller \x80', 'a\rb'])(
   'does not change the line %j',
   async (line) => {
     expect(await linesOf([latin1(`${line}\n`)])).toEqual([latin1(line)]);
@@ -35,7 +29,7 @@ it('splits raw input at the same places, whatever its chunks are', async () => {
       if (expected.at(-1) === '') expected.pop();
       expect(await linesOf(chunks.map(latin1), { raw: true, delimiter })).toEqual(expected.map(latin1));
     }),
-    { seed: 23, numRuns: 500 },
+    { numRuns: 500 },
   );
 });
 

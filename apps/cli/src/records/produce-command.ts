@@ -34,7 +34,7 @@ function defineCommand(program: CommandUnknownOpts) {
     .option('-Z, --tombstones', 'send empty keys and values as null')
     .option('-D, --delimiter <text>', 'end of a record', unescaped, '\n')
     .option('-l, --file <file>', 'read this file instead of stdin')
-    .option('--raw', 'send the bytes unchanged: keep carriage returns and byte order marks, and convert no encoding')
+    .option('--raw', 'keep the carriage return of a line that ends with CRLF')
     .option('--acks <0|1|all>', 'acknowledgements to wait for (default: all)')
     .option('-z, --compression-codec <codec>', 'none, gzip, snappy, lz4 or zstd')
     .option('--batch-size <bytes>', 'default: 16384', bytes(0))
@@ -98,12 +98,11 @@ async function sendInput(
   const { terminal } = context;
   const signal = AbortSignal.any([terminal.signal, failed]);
   const input = addAbortSignal(signal, file === undefined ? terminal.stdin : createReadStream(file));
-  const note = (line: string): void => (options.quiet ? undefined : context.note(line));
   const limitHint = "check the input and --delimiter, or raise -X max.request.size and the topic's max.message.bytes";
   let lineNumber = 0;
   let blankLines = 0;
   try {
-    for await (const lines of inputLines(input, { delimiter, raw, maxLineBytes, limitHint, note })) {
+    for await (const lines of inputLines(input, { delimiter, raw, maxLineBytes, limitHint })) {
       for (const line of lines) {
         signal.throwIfAborted();
         lineNumber += 1;
@@ -120,7 +119,7 @@ async function sendInput(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  if (blankLines > 0) note(`Skipped ${counted(blankLines, 'blank line')}.`);
+  if (blankLines > 0 && !options.quiet) context.note(`Skipped ${counted(blankLines, 'blank line')}.`);
 }
 
 function lineFormat({ key, keySeparator, tombstones, readerProperty = [], property = [] }: ProduceOptions): LineFormat {

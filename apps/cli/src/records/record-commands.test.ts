@@ -5,10 +5,7 @@ import { withBroker } from '../testing/run-seatlog.ts';
 describe('produce', () => {
   it('reads lines from Windows, unless they are raw', async () => {
     const { cluster, ok } = await withBroker();
-    await ok(
-      'produce seats --property parse.key=True --property key.separator=: -Z -X acks=ALL',
-      '\ufeffa:1\r\nb:\r\n\r\n',
-    );
+    await ok('produce seats --property parse.key=True --property key.separator=: -Z -X acks=ALL', 'a:1\r\nb:\r\n\r\n');
     await ok('produce seats -K: --raw', 'c:3\r\n');
     expect(cluster.records('seats')).toMatchObject([
       { key: 'a', value: '1' },

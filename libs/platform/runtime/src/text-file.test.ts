@@ -9,9 +9,9 @@ const file = join(folder, 'text');
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it('reads a file of many chunks, up to its limit', () => {
-  writeFileSync(file, `\ufeff${'ü\r\n'.repeat(100_000)}`, 'utf16le');
-  expect(readTextFile(file, { maxBytes: 600_002 })).toBe('ü\n'.repeat(100_000));
-  expect(() => readTextFile(file, { maxBytes: 600_001 })).toThrow('larger than the limit of 600001 bytes');
+  writeFileSync(file, `\ufeff${'ü\r\n'.repeat(100_000)}`);
+  expect(readTextFile(file, { maxBytes: 400_003 })).toBe('ü\n'.repeat(100_000));
+  expect(() => readTextFile(file, { maxBytes: 400_002 })).toThrow('larger than the limit of 400002 bytes');
 });
 
 it.each([

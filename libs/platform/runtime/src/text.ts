@@ -7,7 +7,7 @@ export {
   parseBaseUrl,
   parseUrl,
 } from './text/addresses.ts';
-export { decodeCharacters, decodeText, decodeWindows1252, detectEncoding } from './text/decode-text.ts';
+export { decodeText } from './text/decode-text.ts';
 export { FileContentError, InputError, inputAt, invalidValue, quoted } from './text/input-error.ts';
 export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';

@@ -48,7 +48,7 @@ describe('readJournal', () => {
 
   it('reads a file that was saved on Windows', () => {
     const text = `\uFEFF${JSON.stringify(status)}\r\n\r\n`;
-    expect([read(text), read(Buffer.from(text, 'utf16le'))]).toEqual([[status], [status]]);
+    expect(read(text)).toEqual([status]);
   });
 
   it.for([

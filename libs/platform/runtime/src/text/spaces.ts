@@ -2,7 +2,7 @@
 const SPACE = /[\s\u0085\u200b\u200e\u200f\u2060]/;
 const QUOTE_PAIRS = new Set(['""', "''", '“”', '„“', '‘’']);
 
-export function isSpace(character: string): boolean {
+function isSpace(character: string): boolean {
   return SPACE.test(character);
 }
 

@@ -1,4 +1,4 @@
-import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import { fastify } from 'fastify';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseBodies } from './request-body.ts';
@@ -26,11 +26,6 @@ describe('a request body', () => {
     ['from a page of the same origin', json, { ...TEXT, origin: 'http://localhost', 'sec-fetch-site': 'same-origin' }],
     ['without a type', json, {}],
     ['with a BOM', `\ufeff${json}\r\n`, JSON_TYPE],
-    ['in UTF-16', Buffer.from(`\ufeff${json}`, 'utf16le'), JSON_TYPE],
-    ['in UTF-16 without a BOM', Buffer.from(json, 'utf16le').swap16(), FORM],
-    ['in Latin-1', Buffer.from(json, 'latin1'), JSON_TYPE],
-    ['with gzip', gzipSync(json), GZIP],
-    ['with Brotli', brotliCompressSync(json), { ...JSON_TYPE, 'content-encoding': 'br' }],
     ['with a character set as its encoding', json, { ...JSON_TYPE, 'content-encoding': 'UTF-8' }],
   ])('is read as JSON %s', async (_, payload, headers) => {
     expect((await send(payload, headers)).json()).toEqual({ body: value });
@@ -46,13 +41,13 @@ describe('a request body', () => {
 
   it.each([
     [413, 'larger than the limit of 1 KiB', ' '.repeat(1025), JSON_TYPE],
-    [413, 'limit of 1 KiB after decompression', gzipSync(' '.repeat(100_000)), GZIP],
     [415, '"application/xml"; send JSON', '<a/>', { 'content-type': 'application/xml' }],
     [415, 'malformed; send JSON', json, { 'content-type': 'json' }],
     [415, '"text/plain"; send JSON', json, { ...TEXT, origin: 'http://other.test' }],
-    [400, 'not valid JSON: Unexpected token', `'${json}'`, FORM],
-    [400, 'compressed with gzip', gzipSync(json), JSON_TYPE],
-    [400, 'Content-Encoding is gzip, but', json, GZIP],
+    [400, 'not valid JSON', `'${json}'`, FORM],
+    [400, 'do not compress it', gzipSync(json), GZIP],
+    [400, 'not text in UTF-8', Buffer.from(json, 'latin1'), JSON_TYPE],
+    [400, 'not text in UTF-8', Buffer.from(`\ufeff${json}`, 'utf16le'), FORM],
     [400, 'limit of 64 levels', '['.repeat(65) + ']'.repeat(65), JSON_TYPE],
     [400, '__proto__', '[{"__proto__":{}}]', JSON_TYPE],
   ])('is refused with %i: %s', async (statusCode, message, payload, headers) => {

@@ -1,7 +1,6 @@
 /** Reads the bodies of requests in the same way on all HTTP servers. Their limit is 1 MiB, unless a server sets one. */
 import { parse as parseForm } from 'node:querystring';
-import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
-import { decodeCharacters, errorMessage, formatSize, parseJson, quoted } from '@seatlog/runtime';
+import { formatSize, quoted } from '@seatlog/runtime';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 declare module 'fastify' {
@@ -21,13 +20,10 @@ const DEFAULT_TYPES = ['', 'text/plain', FORM_TYPE];
 /** cmd.exe passes single quotes on. Such a body is invalid JSON, not a form. */
 const JSON_START = /^\s*'?[[{]/;
 const USE_JSON = 'send JSON with the header Content-Type: application/json';
+const INVALID_JSON = 'The body is not valid JSON, or sets __proto__ or constructor.prototype';
+const TOO_DEEP = `The body is nested deeper than the limit of ${MAX_DEPTH} levels`;
 
-const decompressors = new Map([
-  ['gzip', gunzipSync],
-  ['x-gzip', gunzipSync],
-  ['deflate', inflateSync],
-  ['br', brotliDecompressSync],
-]);
+const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /** Has the fields of the package http-errors, by which Fastify and Nest recognize an error of the client. */
 class BodyError extends Error {
@@ -35,7 +31,7 @@ class BodyError extends Error {
   readonly statusCode: number;
   readonly expose = true;
 
-  constructor(status: 400 | 413 | 415, message: string) {
+  constructor(status: 400 | 415, message: string) {
     super(message);
     this.status = status;
     this.statusCode = status;
@@ -43,21 +39,34 @@ class BodyError extends Error {
 }
 
 /**
- * Replaces the body parsers of a server. A body is JSON, a form or plain text, in any encoding that text files may
- * have, and may be compressed. An empty body is no body, whatever its type. A route with `rawBodyLimit` in its config
- * gets the bytes instead.
+ * Replaces the body parsers of a server. A body is JSON, a form or plain text, in UTF-8. An empty body is no body,
+ * whatever its type. A route with `rawBodyLimit` in its config gets the bytes instead.
  */
 export function parseBodies(server: FastifyInstance): void {
+  const parseJson = server.getDefaultJsonParser('error', 'error');
   server.removeAllContentTypeParsers();
   server.addContentTypeParser<Buffer>('*', { parseAs: 'buffer' }, (request, bytes, done) => {
     if (request.routeOptions.config.rawBodyLimit !== undefined) return done(null, bytes);
-    let body: unknown;
+    if (bytes.length === 0 || request.is404) return done(null, undefined);
+    const { headers } = request;
+    const type = (headers['content-type'] ?? '').split(';', 1).join('').trim().toLowerCase();
+    const isJson = JSON_TYPE.test(type);
+    if (!isJson && !DEFAULT_TYPES.includes(type)) return done(unsupported(type));
+    let text: string;
     try {
-      body = bytes.length === 0 || request.is404 ? undefined : parseBody(request, bytes);
-    } catch (error) {
-      return done(error instanceof BodyError ? error : new BodyError(400, errorMessage(error)));
+      text = utf8.decode(bytes);
+    } catch {
+      return done(new BodyError(400, 'The body is not text in UTF-8; send it in UTF-8, and do not compress it'));
     }
-    done(null, body);
+    if (text.trim() === '') return done(null, undefined);
+    if (!isJson && !JSON_START.test(text)) return done(null, type === FORM_TYPE ? parseForm(text) : text);
+    // Browsers let any page send the default types to other origins without a preflight request.
+    if (!isJson && headers.origin !== undefined && headers['sec-fetch-site'] !== 'same-origin')
+      return done(unsupported(type));
+    void parseJson(request, text, (error, body: unknown) => {
+      if (error !== null) return done(new BodyError(400, INVALID_JSON));
+      done(isTooDeep(body) ? new BodyError(400, TOO_DEEP) : null, body);
+    });
   });
   // Fastify's messages name neither the limit nor the remedy.
   server.addHook('onError', (request, _reply, error, done) => {
@@ -67,53 +76,16 @@ export function parseBodies(server: FastifyInstance): void {
   });
 }
 
-function parseBody(request: FastifyRequest, bytes: Buffer): unknown {
-  const { headers } = request;
-  const type = (headers['content-type'] ?? '').split(';', 1).join('').trim().toLowerCase();
-  const isJson = JSON_TYPE.test(type);
-  if (!isJson && !DEFAULT_TYPES.includes(type)) throw unsupported(type);
-  const text = decodeCharacters(decompress(request, bytes), 'The body');
-  if (text.trim() === '') return undefined;
-  if (isJson) return parseJsonBody(text);
-  if (!JSON_START.test(text)) return type === FORM_TYPE ? parseForm(text) : text;
-  // Browsers let any page send these types to other origins without a preflight request.
-  if (headers.origin !== undefined && headers['sec-fetch-site'] !== 'same-origin') throw unsupported(type);
-  return parseJsonBody(text);
-}
-
-function decompress(request: FastifyRequest, bytes: Buffer): Buffer {
-  const coding = (request.headers['content-encoding'] ?? '').trim().toLowerCase();
-  const decompressor = decompressors.get(coding);
-  // Clients also put names of character sets into this header.
-  if (decompressor === undefined && coding !== 'zstd' && coding !== 'compress') return bytes;
-  if (decompressor === undefined) throw new BodyError(415, `The Content-Encoding ${coding} is not supported; use gzip`);
-  try {
-    return decompressor(bytes, { maxOutputLength: request.routeOptions.bodyLimit });
-  } catch (error) {
-    if (error instanceof RangeError) throw new BodyError(413, `${tooLarge(request)} after decompression`);
-    throw new BodyError(400, `The Content-Encoding is ${coding}, but the body is not: ${errorMessage(error)}`);
-  }
-}
-
-function parseJsonBody(text: string): unknown {
-  const body = parseJson(text, 'The body is not valid JSON');
+function isTooDeep(body: unknown): boolean {
   let level = [body].filter(isObject);
-  for (let depth = 1; level.length > 0; depth++) {
-    if (depth > MAX_DEPTH) throw new BodyError(400, `The body is nested deeper than the limit of ${MAX_DEPTH} levels`);
-    if (level.some(namesPrototype))
-      throw new BodyError(400, 'The body must not set __proto__ or constructor.prototype');
+  for (let depth = 0; depth < MAX_DEPTH && level.length > 0; depth++) {
     level = level.flatMap((object) => Object.values(object).filter(isObject));
   }
-  return body;
+  return level.length > 0;
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null;
-}
-
-function namesPrototype(object: Readonly<Record<string, unknown>>): boolean {
-  const constructor: unknown = object.constructor;
-  return Object.hasOwn(object, '__proto__') || (isObject(constructor) && Object.hasOwn(constructor, 'prototype'));
 }
 
 function tooLarge(request: FastifyRequest): string {
