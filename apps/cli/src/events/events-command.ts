@@ -21,7 +21,7 @@ export function addEventsCommand(program: CommandUnknownOpts, context: Context):
     .description('write an event file to edit, and its JSON Schema')
     .argument('[id]', 'id of the event, and name of its file', 'my-event')
     .option('--plan <file>', 'a pretix seating plan or a CSV file (default: an example hall)')
-    .option('--time-zone <zone>', "the venue's time zone (default: that of this machine)")
+    .option('--time-zone <zone>', "the venue's time zone (default: a blank to fill in)")
     .action((id, options) => run(({ initEvent }) => initEvent(context, id, options)));
   withDatabase('apply', 'create or change events; if one has a problem, none is changed')
     .argument('<files...>', 'event files, or folders of them')

@@ -12,6 +12,7 @@ import {
 import { NoDemoError } from '@seatlog/demo';
 import {
   type EventFile,
+  EventFileError,
   eventJsonSchema,
   exportEvent,
   formatProblem,
@@ -73,15 +74,21 @@ export async function initEvent(
       'use up to 48 letters, digits, _ and -, such as winter-jazz',
     );
   }
-  const { plan: path, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone } = options;
+  const { plan: path, timeZone } = options;
   const plan =
-    path === undefined ? undefined : { name: path, bytes: readInputFile(path, { maxBytes: MAX_PLAN_BYTES }) };
-  for (const problem of plan === undefined ? [] : checkPlan(plan)) context.note(`warning: ${formatProblem(problem)}`);
-  const text = starterEvent({ eventId, timeZone, now: new Date(), plan });
+    path === undefined
+      ? undefined
+      : checkPlan({ name: path, bytes: readInputFile(path, { maxBytes: MAX_PLAN_BYTES }) });
+  if (plan !== undefined) {
+    if (!plan.isSeatList && plan.problems.length > 0) throw new EventFileError(plan.problems);
+    for (const problem of [...plan.problems, ...plan.warnings]) context.note(`warning: ${formatProblem(problem)}`);
+  }
+  const localTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const text = starterEvent({ eventId, timeZone, localTimeZone, plan });
   writeNewFiles('.', new Map([[file, text]]));
   writeFileSync(SCHEMA_FILE, `${JSON.stringify(eventJsonSchema(), null, 2)}\n`);
   await print(context, {}, {}, [
-    `Wrote ${file}, and ${SCHEMA_FILE} for your editor. Edit the name, the times and the prices, then run:`,
+    `Wrote ${file}, and ${SCHEMA_FILE} for your editor. Fill in its blanks, such as the name and the start, then run:`,
     '',
     `  seatlog demo --event ${file}      to start a shop with it`,
     `  seatlog events apply ${file}      if the shop is running`,

@@ -11,7 +11,7 @@ import { allowUploads } from './allow-uploads.ts';
 import { EventsController } from './events.controller.ts';
 
 const OPERATOR_SECRET = 'a secret of thirty-two characters';
-const fileOf = (name: string, text: string) => ({ name, base64: Buffer.from(text, 'latin1').toString('base64') });
+const fileOf = (name: string, text: string) => ({ name, base64: Buffer.from(text).toString('base64') });
 
 it('E1: previews an upload, and stores it only for an operator and without problems', async () => {
   await using resources = new AsyncDisposableStack();
@@ -34,9 +34,19 @@ it('E1: previews an upload, and stores it only for an operator and without probl
 
   // The empty lines exceed the size limit of other routes.
   const files = [fileOf('Großer Saal.csv', `Bereich;Reihe;Platz\nLoge Süd;A;1${'\n'.repeat(2 ** 20)}`)];
-  const preview = (await post('/preview', { files })).json();
+  const proposal = (await post('/preview', { files })).json();
+  expect(proposal.dryRun).toBeNull();
+  const fillIn = (blank: string) =>
+    blank
+      .replace(/^name: /m, '$&Gala')
+      .replace(/^timeZone: /m, '$&UTC')
+      .replace(/^startsAt: /m, '$&2999-03-01 20:00')
+      .replace(/^currency: /m, '$&EUR');
+  const unpriced = fillIn(proposal.eventFile.text);
+  expect((await post('', { files, text: unpriced })).statusCode).toBe(422);
+  const text = unpriced.replace('Loge Süd: ', '$&80');
+  const preview = (await post('/preview', { files, text })).json();
   expect(preview).toMatchObject({ dryRun: { outcome: 'created' }, plan: { sections: [{ title: 'Loge Süd' }] } });
-  const { text } = preview.eventFile;
   const withOwnFile = text.replace('Großer Saal.csv', import.meta.filename);
   expect((await post('/preview', { files, text: withOwnFile })).json().problems).toMatchObject([
     { line: expect.any(Number), message: expect.stringContaining('was not uploaded') },
@@ -47,4 +57,9 @@ it('E1: previews an upload, and stores it only for an operator and without probl
   expect(await readEvent(database, preview.dryRun.eventId)).toBeNull();
   expect((await post('', { files, text })).json()).toMatchObject({ outcome: 'created', seats: 1 });
   expect(await readEvent(database, preview.dryRun.eventId)).not.toBeNull();
+
+  const second = fillIn((await post('/preview', { files })).json().eventFile.text).replace('Loge Süd: ', '$&80');
+  expect((await post('', { files, text: second })).json()).toMatchObject({ outcome: 'created' });
+  const withGap = [fileOf('hall.csv', 'seat;price\n1;80,00\n2;')];
+  expect((await post('/preview', { files: withGap })).json().problems[0]).toMatchObject({ file: 'hall.csv', line: 3 });
 });

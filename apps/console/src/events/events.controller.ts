@@ -42,7 +42,6 @@ export class EventsController {
   async apply(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventOutcome> {
     const { event, eventFile, problems } = readUpload(upload);
     const invalid = (detail: string) => new ProblemException(422, { code: 'INVALID_EVENT', detail, hint: UNCHANGED });
-    // Otherwise the prices of the proposal would go on sale unseen.
     if (eventFile.isProposed && upload.text === undefined) throw invalid('The upload has no event file.');
     if (event === null) throw invalid(`${problems.map(formatProblem).join('.\n')}.`);
     const [result] = await applyEventDefinitions(this.database, [event]);

@@ -1,5 +1,7 @@
+import { randomBytes } from 'node:crypto';
 import { BadRequestException } from '@nestjs/common';
 import {
+  checkPlan,
   EventFileError,
   type InputFile,
   MAX_EVENT_FILE_BYTES,
@@ -16,10 +18,16 @@ export interface ReadUpload extends Pick<EventPreview, 'eventFile' | 'problems' 
 }
 
 /** Reads only the uploaded files, never those of the console's machine. */
-export function readUpload({ files, text, timeZone = 'UTC' }: EventUpload): ReadUpload {
+export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
   const inputs = files.map(({ name, base64 }) => ({ name, bytes: Buffer.from(base64, 'base64') }));
-  const found = findEventFile(inputs, timeZone);
-  const eventFile = { ...found, text: text ?? found.text };
+  const own = findEventFile(inputs);
+  const planFile = own === null ? inputs.find(({ name }) => !/\.(png|jpe?g)$/i.test(name)) : undefined;
+  let checked: ReturnType<typeof checkPlan> | undefined;
+  const plan = () => (checked ??= planFile && checkPlan(planFile));
+  const shown =
+    text ?? own?.text ?? starterEvent({ eventId: newEventId(planFile), localTimeZone: timeZone, plan: plan() });
+  const name = own?.name ?? `${/^id: *([\w-]{1,48}) *$/m.exec(shown)?.[1] ?? 'event'}.yaml`;
+  const eventFile = { name, text: shown, isProposed: own === null };
   const unused = new Set(inputs.filter(({ name }) => name !== eventFile.name));
   // Browsers do not send folders.
   const open = (path: string): InputFile => {
@@ -38,40 +46,36 @@ export function readUpload({ files, text, timeZone = 'UTC' }: EventUpload): Read
     return { eventFile, event, problems: [], warnings: [...event.warnings, ...ignored] };
   } catch (error) {
     if (!(error instanceof EventFileError)) throw error;
-    return { eventFile, event: null, problems: error.problems, warnings: [] };
+    // The plan is not read while the proposal has blanks, but the organiser should not wait for its problems.
+    const hasBlanks = error.problems.some(({ file, message }) => file === name && message.endsWith(' is missing'));
+    const early = hasBlanks && !/^columns:/m.test(shown) ? plan() : undefined;
+    const problems = [...(early?.problems ?? []), ...error.problems];
+    return { eventFile, event: null, problems, warnings: early?.warnings ?? [] };
   }
 }
 
-function findEventFile(files: readonly InputFile[], timeZone: string): EventPreview['eventFile'] {
+function findEventFile(files: readonly InputFile[]): { name: string; text: string } | null {
+  const [file, ...others] = files.filter(isEventFile);
+  if (others.length > 0) throw new BadRequestException('Choose only one event file, with its plan and its logo.');
   try {
-    const [file, ...others] = files.filter(isEventFile);
-    if (others.length > 0) throw new BadRequestException('Choose only one event file, with its plan and its logo.');
-    if (file !== undefined) return { name: file.name, text: decodeText(file.bytes, file.name), isProposed: false };
-    const plan = files.find(({ name }) => !/\.(png|jpe?g)$/i.test(name));
-    const stem =
-      plan?.name
-        .replace(/\.[^.]*$/, '')
-        .normalize('NFKD')
-        .toLowerCase() ?? '';
-    const eventId =
-      stem
-        .replaceAll(/\p{M}/gu, '')
-        .match(/[a-z0-9]+/g)
-        ?.join('-')
-        .slice(0, 48) ?? 'my-event';
-    return {
-      name: `${eventId}.yaml`,
-      text: starterEvent({ eventId, timeZone, now: new Date(), plan }),
-      isProposed: true,
-    };
+    return file === undefined ? null : { name: file.name, text: decodeText(file.bytes, file.name) };
   } catch (error) {
     throw error instanceof InputError ? new BadRequestException(`${error.message}.`) : error;
   }
 }
 
+/** Has a random end, because many events use the same plan, and a known id would change the event that has it. */
+function newEventId(plan: InputFile | undefined): string {
+  const words = plan?.name
+    .replace(/\.[^.]*$/, '')
+    .normalize('NFKD')
+    .toLowerCase()
+    .replaceAll(/\p{M}/gu, '')
+    .match(/[a-z0-9]+/g);
+  return `${words?.join('-').slice(0, 40) ?? 'event'}-${randomBytes(3).toString('hex')}`;
+}
+
 function isEventFile({ name, bytes }: InputFile): boolean {
   if (/\.ya?ml$/i.test(name)) return true;
-  return (
-    /\.json$/i.test(name) && bytes.length <= MAX_EVENT_FILE_BYTES && decodeText(bytes, name).includes('"startsAt"')
-  );
+  return /\.json$/i.test(name) && bytes.length <= MAX_EVENT_FILE_BYTES && Buffer.from(bytes).includes('"startsAt"');
 }

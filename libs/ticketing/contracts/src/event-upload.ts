@@ -12,7 +12,7 @@ export interface EventUpload {
   readonly files: readonly UploadedFile[];
   /** Replaces the text of the event file. */
   readonly text?: string | undefined;
-  /** For the proposed event file. Default: UTC. */
+  /** The organiser's own. A comment in the proposed event file offers it. */
   readonly timeZone?: string | undefined;
 }
 

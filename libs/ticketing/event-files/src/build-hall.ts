@@ -121,18 +121,24 @@ function setPrices(index: SeatIndex, context: Context): void {
     for (const seat of seats) seat.price = price;
   }
   for (const [category, seats] of index.categories) {
-    const unpriced = seats.filter(({ price, blocked }) => price === null && !blocked);
-    const [first] = unpriced;
-    if (first === undefined) continue;
-    if (unpriced.length < seats.length && typeof first.at === 'number' && seats.some(({ price }) => price !== null)) {
-      for (const seat of unpriced) problems.add(seat, 'the seat has no price; write 0 for a free seat');
-    } else {
-      const where = first.source === source ? '' : ` (${first.source.file}, line ${lineOf(first)})`;
-      const place =
-        first.source === source ? first : { source, at: [settings.prices === undefined ? 'plan' : 'prices'] };
-      problems.add(place, `the category ${quoted(category)}${where} has no price; add it to prices or to blocked`);
-    }
+    const first = seats.find(({ price, blocked }) => price === null && !blocked);
+    if (first === undefined || reportPriceGaps(seats, problems)) continue;
+    const isInline = first.source === source;
+    const where = isInline ? '' : ` (${first.source.file}, line ${lineOf(first)})`;
+    const withoutPrices = isInline ? first : { source, at: ['plan'] };
+    problems.add(
+      settings.prices === undefined ? withoutPrices : { source, at: ['prices', category] },
+      `the category ${quoted(category)}${where} has no price; add it to prices or to blocked`,
+    );
   }
+}
+
+/** Reports the lines of a seat list that lack a price, although others of their category have one. Returns true if so. */
+export function reportPriceGaps(category: readonly DraftSeat[], problems: Problems): boolean {
+  if (category.every(({ price }) => price === null)) return false;
+  const gaps = category.filter(({ price, blocked, at }) => price === null && !blocked && typeof at === 'number');
+  for (const seat of gaps) problems.add(seat, 'the seat has no price; write 0 for a free seat');
+  return gaps.length > 0;
 }
 
 function listSections(

@@ -12,49 +12,64 @@ export interface CsvTable {
 
 const DELIMITERS = [',', ';', '\t', '|'];
 const MAX_HEADER_LINE = 50;
-/** The apostrophe that keeps a spreadsheet from reading text as a formula. */
-const FORMULA_GUARD = /^'(?=[=+\-@＝＋－＠])/;
+/** The apostrophe that keeps a spreadsheet from reading a signed number as a formula. */
+const NUMBER_GUARD = /^'(?=[+-][\d.,]+$)/;
+/** Of a header. */
+const MAX_COLUMNS = 1000;
 
-/** Returns null if none of the first lines is a header. Throws if the file has more than `maxRows` rows below it. */
+export interface TableOptions {
+  /** The higher, the surer it is that the cells are the header. The first line with the highest rank is taken. */
+  readonly rankHeader: (cells: readonly string[]) => number;
+  readonly maxRows: number;
+}
+
+/** Returns null if the first lines are empty. Throws if the file has more than `maxRows` rows below its header. */
 export function readCsvTable(
   text: string,
   source: Source,
   problems: Problems,
-  { isHeader, maxRows }: { readonly isHeader: (cells: readonly string[]) => boolean; readonly maxRows: number },
+  { rankHeader, maxRows }: TableOptions,
 ): CsvTable | null {
   const lines = text.split('\n', MAX_HEADER_LINE);
-  for (const [index, line] of lines.entries()) {
-    const delimiter = DELIMITERS.find((candidate) => isHeader(line.split(candidate, 1000)));
-    if (delimiter === undefined) continue;
-    const titles = lines.slice(0, index);
-    for (const [above, title] of titles.entries()) {
-      if (/[\p{L}\p{N}]/u.test(title) && !/^"?sep=/i.test(title)) {
-        problems.warn({ source, at: above + 1 }, 'ignoring this line above the header');
-      }
+  const candidates = lines.flatMap((line, index) =>
+    DELIMITERS.map((delimiter) => {
+      const cells = line.split(delimiter, MAX_COLUMNS);
+      const filled = cells.filter((cell) => /[\p{L}\p{N}]/u.test(cell)).length;
+      return { index, delimiter, filled, width: cells.length, rank: rankHeader(cells) };
+    }),
+  );
+  // Without a known heading, a line with many cells is more likely the header than a title is.
+  const [best] = candidates
+    .filter(({ filled }) => filled > 0)
+    .sort(
+      (a, b) => b.rank - a.rank || (a.rank === 0 ? b.filled - a.filled : 0) || a.index - b.index || b.width - a.width,
+    );
+  if (best === undefined) return null;
+  const { index, delimiter } = best;
+  const titles = lines.slice(0, index);
+  for (const [above, title] of titles.entries()) {
+    if (/[\p{L}\p{N}]/u.test(title) && !/^"?sep=/i.test(title)) {
+      problems.warn({ source, at: above + 1 }, 'ignoring this line above the header');
     }
-    const body = text.slice(titles.reduce((length, title) => length + title.length + 1, 0));
-    const [header, ...rows] = splitCsv(body, {
-      delimiter,
-      firstLine: index + 1,
-      maxRows: maxRows + 2,
-      mapCell: unwrap,
-      openQuote: (at) => problems.fatal({ source, at }, 'a quote is not closed'),
-    });
-    const excess = rows[maxRows];
-    if (excess !== undefined)
-      throw problems.fatal({ source, at: excess.line }, `an event has at most ${maxRows} seats`);
-    // Exports that were joined repeat their header.
-    const names = header?.cells.join();
-    return header === undefined
-      ? null
-      : { delimiter, header, rows: rows.filter(({ cells }) => cells.join() !== names) };
   }
-  return null;
+  const body = text.slice(titles.reduce((length, title) => length + title.length + 1, 0));
+  const [header, ...rows] = splitCsv(body, {
+    delimiter,
+    firstLine: index + 1,
+    maxRows: maxRows + 2,
+    mapCell: unwrap,
+    openQuote: (at) => problems.fatal({ source, at }, 'a quote is not closed'),
+  });
+  const excess = rows[maxRows];
+  if (excess !== undefined) throw problems.fatal({ source, at: excess.line }, `an event has at most ${maxRows} seats`);
+  // Exports that were joined repeat their header.
+  const names = header?.cells.join();
+  return header === undefined ? null : { delimiter, header, rows: rows.filter(({ cells }) => cells.join() !== names) };
 }
 
 /** Removes what keeps a cell text: an apostrophe, `="007"`, or quotes after a space. */
 function unwrap(cell: string): string {
   const text = trimSpaces(cell);
   const isQuoted = text.startsWith('="') || text !== cell;
-  return (isQuoted ? text.replace(/^=?"([^"]*)"$/, '$1') : text).replace(FORMULA_GUARD, '');
+  return (isQuoted ? text.replace(/^=?"([^"]*)"$/, '$1') : text).replace(NUMBER_GUARD, '');
 }

@@ -1,7 +1,19 @@
 /** Parses the text of an event file: YAML, or JSON as a subset of it. */
 import { versionProblem } from '@seatlog/booking';
 import { quoted } from '@seatlog/runtime';
-import { type Document, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Pair,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from 'yaml';
 import type { z } from 'zod';
 import { EVENT_FILE_VERSION, eventFileSchema, type EventSettings } from './event-schema.ts';
 import { foldName, parseLabel } from './labels.ts';
@@ -19,6 +31,9 @@ const EXPECTED: Readonly<Record<string, string>> = {
   record: 'settings, such as { name: value }',
 };
 
+/** The settings of each map by their names, including those without a value. */
+type WrittenSettings = Map<YAMLMap, ReadonlyMap<unknown, Pair>>;
+
 export function readEventSettings(
   text: string,
   file: string,
@@ -35,7 +50,12 @@ export function readEventSettings(
     lineCounter,
   });
   const lineAt = (offset: number): number => lineCounter.linePos(offset).line;
-  const source: Source = { file, lineOf: (path) => (path.length === 0 ? null : lineAt(offsetOf(document, path))) };
+  const written: WrittenSettings = new Map();
+  const lineOf = (path: Path): number | null => {
+    const offset = offsetOf(document, written, path);
+    return offset === null ? null : lineAt(offset);
+  };
+  const source: Source = { file, lineOf };
   const [error] = document.errors;
   if (error !== undefined) {
     const message =
@@ -55,9 +75,12 @@ export function readEventSettings(
     typeof version === 'string' && /^\d+$/.test(version)
       ? versionProblem('The file', Number(version), EVENT_FILE_VERSION)
       : null;
+  tidy(document, written, (offset) => ({ source, at: lineAt(offset) }), problems);
   if (newer !== null) throw problems.fatal({ source, at: ['version'] }, newer);
-  tidy(document, (offset) => ({ source, at: lineAt(offset) }), problems);
   problems.throwIfAny();
+  // The venue of `events init` may stay blank.
+  const venue = document.get('venue');
+  if (isMap(venue) && venue.items.length === 0) document.delete('venue');
 
   let data: unknown;
   try {
@@ -77,18 +100,21 @@ export function readEventSettings(
 /** Removes settings without a value, and reports what YAML would lose. */
 function tidy(
   document: Document,
+  written: WrittenSettings,
   placeAt: (offset: number) => { source: Source; at: number },
   problems: Problems,
 ): void {
   visit(document, {
     Map(_, map) {
-      const names = new Set<unknown>();
-      map.items = map.items.filter(({ key, value }) => {
+      const names = new Map<unknown, Pair>();
+      written.set(map, names);
+      map.items = map.items.filter((pair) => {
+        const { key, value } = pair;
         const place = placeAt((isNode(key) ? key : map).range?.[0] ?? 0);
         const name = isScalar(key) ? problems.attempt(place, 'name', () => parseLabel(String(key.value), 2000)) : '';
         if (name === '' || name === '__proto__') problems.add(place, 'a setting has no usable name');
         if (names.has(name)) problems.add(place, `${quoted(name ?? '')} is set twice`);
-        names.add(name);
+        names.set(name, pair);
         if (isScalar(key) && typeof key.value === 'string') key.value = name;
         if (value === null) problems.add(place, `${quoted(name ?? '')} has no value; ${COMMA_HINT}`);
         if (isScalar(value) && value.value === '' && TITLES.has(name) && /^\S/.test(value.comment ?? '')) {
@@ -123,16 +149,16 @@ function describeIssue(issue: z.core.$ZodIssue): (readonly [Path, string])[] {
     });
   }
   if (issue.code !== 'invalid_type') return [[path, `${formatPath(path)}: ${issue.message}`]];
-  if (issue.input === undefined) return [[path.slice(0, -1), `${formatPath(path)} is missing`]];
+  if (issue.input === undefined) return [[path, `${formatPath(path)} is missing`]];
   return [[path, `${formatPath(path)} must be ${EXPECTED[issue.expected] ?? issue.expected}`]];
 }
 
 /** Returns where the setting begins, or the nearest one that contains it. */
-function offsetOf(document: Document, path: Path): number {
+function offsetOf(document: Document, written: WrittenSettings, path: Path): number | null {
   let node: unknown = document.contents;
-  let offset = 0;
+  let offset: number | null = null;
   for (const key of path) {
-    const pair = isMap(node) ? node.items.find((item) => isScalar(item.key) && item.key.value === key) : undefined;
+    const pair = isMap(node) ? written.get(node)?.get(key) : undefined;
     node = isSeq(node) ? node.items[Number(key)] : pair?.value;
     const start = pair?.key ?? node;
     if (isNode(start)) offset = start.range?.[0] ?? offset;

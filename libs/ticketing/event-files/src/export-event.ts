@@ -10,6 +10,9 @@ import { writeVenueTime } from './times.ts';
 export function exportEvent({ details, hall }: EventDefinition): Map<string, string | Uint8Array> {
   const { eventId, name, timeZone, currency, organiser, logoFile } = details;
   const time = (date: Date | null): string | undefined => (date === null ? undefined : writeVenueTime(date, timeZone));
+  // The default is left out, so that it follows a new start.
+  const ownTime = (date: Date): string | undefined =>
+    date.getTime() === details.startsAt.getTime() ? undefined : time(date);
   const seats = hall.seats.filter(({ standing }) => !standing);
   const ofSection = Map.groupBy(hall.seats, ({ section }) => section);
   const hasDrawing = hall.areas.length > 0 || hall.categories.some(({ color }) => color !== undefined);
@@ -30,8 +33,8 @@ export function exportEvent({ details, hall }: EventDefinition): Map<string, str
     startsAt: time(details.startsAt),
     endsAt: time(details.endsAt),
     saleStartsAt: time(details.saleStartsAt),
-    saleEndsAt: time(details.saleEndsAt),
-    refundableUntil: time(details.refundableUntil),
+    saleEndsAt: ownTime(details.saleEndsAt),
+    refundableUntil: ownTime(details.refundableUntil),
     currency,
     maxSeatsPerOrder: details.maxSeatsPerOrder,
     requireContact: details.requireContact === true || undefined,

@@ -36,33 +36,52 @@ export function foldName(name: string): string {
     .replaceAll(/[^\p{L}\p{N}]/gu, '');
 }
 
-/** Expands a list such as `1-4, 12a` or `A-H, J`. A range can count downwards. */
-export function expandLabels(list: string): string[] {
-  const labels: string[] = [];
-  for (const item of list.split(/[,;]/).map((part) => parseLabel(part))) {
-    if (item === '') throw invalidValue(list, 'has an empty entry', 'write it like 1-4, 12a');
-    for (const label of expandRange(item)) labels.push(label);
-    if (labels.length > MAX_SEATS_PER_EVENT) {
-      throw invalidValue(list, 'is too long', `an event has at most ${MAX_SEATS_PER_EVENT} seats`);
-    }
-  }
-  return labels;
+/** Labels that are counted, such as `1-4` or `H-A`. */
+export interface LabelRange {
+  readonly from: number;
+  readonly to: number;
+  readonly length: number;
+  labelAt(index: number): string;
 }
 
-function expandRange(item: string): readonly string[] {
+/** Returns null for a single label. */
+export function parseRange(item: string): LabelRange | null {
   const [, first, last] = RANGE.exec(item) ?? [];
-  if (first === undefined || last === undefined) return [item];
+  if (first === undefined || last === undefined) return null;
+  const counted = (from: number, to: number, format: (value: number) => string): LabelRange => ({
+    from,
+    to,
+    length: Math.abs(to - from) + 1,
+    labelAt: (index) => format(from + index * Math.sign(to - from)),
+  });
   const isNumber = /\d/.test(first);
-  if (isNumber !== /\d/.test(last)) return [item];
-  const [from, to] = isNumber ? [Number(first), Number(last)] : [fromLetters(first), fromLetters(last)];
-  const format = isNumber
-    ? (value: number) => String(value).padStart(first.startsWith('0') ? first.length : 0, '0')
-    : toLetters;
-  if (!isNumber && isRepeated(first) && isRepeated(last) && first.length === last.length && first.length > 1) {
-    // Theatres count AA, BB, CC.
-    return expandRange(`${first.charAt(0)}-${last.charAt(0)}`).map((letter) => letter.repeat(first.length));
+  if (isNumber !== /\d/.test(last)) return null;
+  if (isNumber) {
+    const width = first.startsWith('0') ? first.length : 0;
+    return counted(Number(first), Number(last), (value) => String(value).padStart(width, '0'));
   }
-  return Array.from({ length: Math.abs(to - from) + 1 }, (_, step) => format(from + step * Math.sign(to - from)));
+  // Theatres count AA, BB, CC.
+  const repeats = isRepeated(first) && isRepeated(last) && first.length === last.length ? first.length : 1;
+  const [from, to] = repeats > 1 ? [first.charAt(0), last.charAt(0)] : [first, last];
+  return counted(fromLetters(from), fromLetters(to), (value) => toLetters(value).repeat(repeats));
+}
+
+/** Labels that are not spelled out yet, so that a long range costs nothing until it is used. */
+export type LabelRun = Pick<LabelRange, 'length' | 'labelAt'>;
+
+/** Parses a list such as `1-4, 12a` or `A-H, J`. A range can count downwards. */
+export function parseLabelList(list: string): LabelRun[] {
+  const runs = list.split(/[,;]/).map((part): LabelRun => {
+    const item = parseLabel(part);
+    if (item === '') throw invalidValue(list, 'has an empty entry', 'write it like 1-4, 12a');
+    return parseRange(item) ?? { length: 1, labelAt: () => item };
+  });
+  if (runs.reduce((sum, { length }) => sum + length, 0) <= MAX_SEATS_PER_EVENT) return runs;
+  throw invalidValue(list, 'is too long', `an event has at most ${MAX_SEATS_PER_EVENT} seats`);
+}
+
+export function expandLabels(list: string): string[] {
+  return parseLabelList(list).flatMap((run) => Array.from({ length: run.length }, (_, index) => run.labelAt(index)));
 }
 
 function isRepeated(letters: string): boolean {

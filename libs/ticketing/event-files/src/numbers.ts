@@ -15,8 +15,8 @@ export function parseCurrency(text: string): string {
   throw invalidValue(text, 'is not a currency', 'use its code of ISO 4217, such as EUR or USD');
 }
 
-/** Returns the minor units of a price such as `22.50`, `22,50 €` or `$1,200.00`. */
-export function parsePrice(text: string, currency: string): number {
+/** Returns the minor units of a price such as `22.50`, `22,50 €` or `$1,200.00`. Without a currency, only its form is checked. */
+export function parsePrice(text: string, currency: string | null): number {
   const value = bareValue(text).replace(/([.,])[-–]+(?=\D*$)/, '$100');
   if (/^free$/i.test(value)) return 0;
   if (/^\D*[-−–(]/.test(value)) throw invalidValue(text, 'is negative or empty', 'write 0 for a free seat');
@@ -24,12 +24,13 @@ export function parsePrice(text: string, currency: string): number {
     (value.length <= MAX_LENGTH &&
       /^([^\d.,]*|\p{L}+\.\s?)([.,]?\d(?:[\d.,\s'’_]*\d)?(?:[eE][+-]?\d+)?)(\D*)$/u.exec(value)) ||
     [];
-  const decimals = decimalsOf(currency);
+  const decimals = currency === null ? 0 : decimalsOf(currency);
   const number =
     digits === undefined
       ? null
       : toNumber(digits, decimals === 0 ? 'none' : decimals === 3 && !digits.includes(',') ? '.' : null);
   if (number === null) throw invalidValue(text, 'is not a price', 'write it like 22.50');
+  if (currency === null) return 0;
   const unit = `${before}${after}`.replaceAll(/[\s.+]/g, '');
   if (unit !== '' && !symbolsOf(currency).has(unit.toUpperCase())) {
     throw invalidValue(text, `is not a price in ${currency}`, 'write only the number');

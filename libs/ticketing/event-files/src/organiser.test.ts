@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { exportEvent } from './export-event.ts';
 import { MAX_LOGO_BYTES } from './limits.ts';
 import { starterEvent } from './starter-event.ts';
-import { HEAD, parseTexts, problemsOf } from './testing/parse-texts.ts';
+import { filledIn, HEAD, parseTexts, problemsOf } from './testing/parse-texts.ts';
 
 const HALL = `${HEAD}sections: [{ name: Stalls, rows: 1, seats: 2, price: 5 }]\n`;
 const withOrganiser = (settings: string) => `${HALL}organiser:\n  name: Club\n  ${settings}\n`;
@@ -110,7 +110,7 @@ description: |
   });
 
   it('is in the file of `events init`, as comments that work', () => {
-    const starter = starterEvent({ eventId: 'gala', timeZone: 'UTC', now: new Date(0) });
+    const starter = filledIn(starterEvent({ eventId: 'gala' })).replaceAll(/(?<=Stalls:|Balcony:) $/gm, ' 5');
     const yaml = starter.replaceAll(/^# (?=description:|organiser:| {2}\w)/gm, '');
     const { description, organiser } = parseTexts(yaml, { 'logo.png': png(1, 1) }).details;
     expect(description).toContain('An evening');

@@ -8,7 +8,7 @@ import { eventJsonSchema } from './event-schema.ts';
 import { exportEvent } from './export-event.ts';
 import { MAX_PLAN_BYTES } from './limits.ts';
 import { DEMO_EVENTS_FOLDER, readDemoEvents, readEventFile } from './read-event-file.ts';
-import { SCHEMA_FILE, starterEvent } from './starter-event.ts';
+import { SCHEMA_FILE } from './starter-event.ts';
 import { HEAD, parseTexts, problemsOf } from './testing/parse-texts.ts';
 
 const STALLS = 'sections: [{ name: Stalls, rows: A-C, seats: 4, price: 80 }]\n';
@@ -138,17 +138,6 @@ describe('an event file', () => {
     expect(files['gala.csv']).toContain("\n'=1+1,'@A,'-1,'=1+1,9.50,-1.125,2,wheelchair blocked\n");
     expect(parseTexts(String(yaml), files)).toEqual(event);
   });
-
-  it('from `events init` can be applied, and has a price for each category of its plan', () => {
-    const options = { eventId: '2027', timeZone: 'UTC', now: new Date(0) };
-    expect(parseTexts(starterEvent(options)).hall.seats).toHaveLength(1000);
-    const csv = 'Row;Seat;Category\n1;1;"Yes: no"\n1;2;NOT AVAILABLE';
-    const yaml = starterEvent({ ...options, plan: { name: 'a.csv', bytes: Buffer.from(csv) } });
-    expect(parseTexts(yaml, { 'a.csv': csv }).hall.seats).toMatchObject([
-      { price: 2500, blocked: false },
-      { blocked: true },
-    ]);
-  });
 });
 
 describe('the examples', () => {
@@ -208,12 +197,4 @@ it.each([
   const yaml = `${HEAD.replace('EUR', currency)}sections: [{ name: A, rows: 2, seats: 2, price: 20 }]\n${lines}\n`;
   const messages = parseTexts(yaml).warnings.map(({ message }) => message);
   expect(messages).toEqual(expected.map((text) => expect.stringContaining(text)));
-});
-
-it('`events init` says where the seats of each category are', () => {
-  const csv = 'section,seat,category\nStalls,1,4711\nBalcony,1,4711\nBalcony,2,4711\nBalcony,3,0815';
-  const plan = { name: 'a.csv', bytes: Buffer.from(csv) };
-  const yaml = starterEvent({ eventId: 'gala', timeZone: 'UTC', now: new Date(0), plan });
-  expect(yaml).toContain('"4711": 25 # 3 seats: Balcony 2, Stalls 1\n  "0815": 25 # 1 seat in Balcony\n');
-  expect(parseTexts(yaml, { 'a.csv': csv }).warnings).toEqual([]);
 });

@@ -56,7 +56,7 @@ export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
 }
 
 /** Decodes a file, and gives the errors of the shared readers the form of the others. */
-function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
+export function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
   try {
     if (bytes.length <= maxBytes) return read(decodeText(bytes, name));
     const predicate = `is larger than the limit of ${formatSize(maxBytes)}`;

@@ -18,8 +18,8 @@ describe('a seat list', () => {
 
   it.each([
     ['semicolons and decimal commas', GERMAN],
-    ['Windows-1252', Buffer.from(GERMAN, 'latin1')],
-    ['tabs and UTF-16', Buffer.from(`\ufeff${CLEAN.replaceAll(',', '\t')}`, 'utf16le')],
+    ['tabs', CLEAN.replaceAll(',', '\t')],
+    ['the headings of a database', CLEAN.replace('section,row,seat', 'seat_section,seat_row,seat_number')],
     ['a BOM and a separator line', `\ufeffsep=;\n${GERMAN}`],
     ['a title and empty rows', `"Seats, by row",,\n,,,\n${CLEAN.replace('\n', '\n\n,,,,,,\n')},,,\n`],
     [
@@ -32,6 +32,15 @@ describe('a seat list', () => {
     ],
   ])('gives the same hall with %s', (_, csv) => {
     expect(parse(csv).hall).toEqual(parse(CLEAN).hall);
+  });
+
+  it.each([
+    ['seat\n1\n2', ['1', '2']],
+    ['Our hall\n\nPlatz;Nr\n1;7\n2;8', ['1', '2']],
+    ["seat\n'1-2\n't Hoekje", ['1-2', "'t Hoekje"]],
+    ['seat\n1-1\n1-2', ['1-1', '1-2']],
+  ])('needs only the column of the seats: %j', (csv, labels) => {
+    expect(parse(csv, 'prices: { Hall: 5 }').hall.seats.map(({ seatLabel }) => seatLabel)).toEqual(labels);
   });
 
   it('can have other headings, and reports the columns that it does not use', () => {
@@ -69,8 +78,14 @@ describe('a seat list', () => {
     ['section,row,seat,price\nA,1,1,5\nA,1,2,', 'seats.csv, line 3: the seat has no price'],
     ['section,row,seat\nA,1,1', 'gala.yaml, line 6: the category "A" (seats.csv, line 2) has no price'],
     ['section,row,seat,price\nA,1,"1,5', 'seats.csv, line 2: a quote is not closed'],
-    ['A,1,1,5', 'seats.csv, line 1: the file has no header'],
-    ['PK\x03\x04', 'seats.csv: the file is a ZIP archive, such as an Excel or Word file'],
+    ['A,1,1,5', 'seats.csv, line 1: the header has no column "seat", only "A", "1", "1", "5"; name the columns in'],
+    ['Our hall\nLine;Chair\n1;2', 'seats.csv, line 2: the header has no column "seat", only "Line", "Chair"'],
+    ['row,seat,price\nA,1-10,5', 'seats.csv, line 2: seat: "1-10" looks like a range; write one line per seat'],
+    ['row,seat,price\nA-C,1,5', 'seats.csv, line 2: row: "A-C" looks like a range'],
+    [
+      Buffer.from(GERMAN, 'latin1'),
+      'seats.csv: the file is not text in UTF-8; save it as plain text in UTF-8, which Excel calls "CSV UTF-8"',
+    ],
   ])('names the cause in %j', (csv, problem) => {
     expect(problemsOf(EVENT, { 'seats.csv': csv })).toEqual([expect.stringContaining(problem)]);
   });

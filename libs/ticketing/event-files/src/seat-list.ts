@@ -1,12 +1,20 @@
 /** Seat lists: CSV with one line per seat. */
 import { formatPrice } from '@seatlog/booking';
-import { invalidValue, parseBoolean, quoted } from '@seatlog/runtime';
+import { parseBoolean, quoted } from '@seatlog/runtime';
 import { type HallSeat, seatFlags } from '@seatlog/seating-plans';
 import { stringify } from 'csv-stringify/sync';
 import { readCsvTable } from './csv-table.ts';
 import type { CsvRow } from './split-csv.ts';
 import type { DraftSeat } from './draft.ts';
-import { foldName, parseFlags, parseLabel } from './labels.ts';
+import {
+  isLiteralCell,
+  ONLY_TOTAL,
+  parseLabelCell,
+  singleLabelParser,
+  WITH_TOTAL,
+  writeLabelCell,
+} from './label-cells.ts';
+import { foldName, parseFlags } from './labels.ts';
 import { MAX_SEATS_PER_EVENT } from './limits.ts';
 import { type DecimalMark, decimalMarkOf, parseCoordinate, parsePrice } from './numbers.ts';
 import { listNames, Problems, type Source } from './problems.ts';
@@ -19,15 +27,16 @@ export const columnNames = [...WRITTEN_COLUMNS, 'blocked', 'level', 'z'] as cons
 type Column = (typeof columnNames)[number];
 
 export interface SeatListOptions {
-  readonly currency: string;
+  /** Null to check only the form of the prices. */
+  readonly currency: string | null;
   /** Headings that the event file names. */
   readonly columns: Readonly<Partial<Record<Column, string | null | undefined>>>;
 }
 
 /** Patterns of folded headings. The first one that matches a heading wins. */
 const USUAL_HEADINGS: Readonly<Record<Column, readonly RegExp[]>> = {
-  section: [/^section(name|label)?$/, /^(zone|block|sector|area|bereich|sektor)(name)?$/],
-  row: [/^row(name|label|number|no|nr)?$/, /^(reihe|rang|fila|rij)$/],
+  section: [/^(seat)?section(name|label)?$/, /^(zone|block|sector|area|bereich|sektor)(name)?$/],
+  row: [/^(seat)?row(name|label|number|no|nr)?$/, /^(reihe|rang|fila|rij)$/],
   seat: [
     /^seat(name|label|number|no|nr)?$/,
     /^((sitz)?platz|sitz)(nummer|nr)?$|^(place|asiento|posto|stoel)$/,
@@ -45,27 +54,20 @@ const USUAL_HEADINGS: Readonly<Record<Column, readonly RegExp[]>> = {
 /** Headings such as "Tier" have other meanings too, so these columns neither make a header nor cause an error. */
 const OPTIONAL_COLUMNS: ReadonlySet<Column> = new Set(['level', 'z']);
 
-const TOTAL = '((sub|grand) ?-?)?totals?|sum|(zwischen|gesamt)?summe|gesamt(ergebnis)?|ergebnis|totaal|totale';
-const ONLY_TOTAL = new RegExp(`^(${TOTAL}):?$`, 'i');
-/** Such as `Stalls Total`, which is how spreadsheets label a subtotal. */
-const WITH_TOTAL = new RegExp(`^(${TOTAL})\\b|\\b(${TOTAL}):?$`, 'i');
-
 /** A list without sections has this one. */
 const ONLY_SECTION = 'Hall';
 
 export function readSeatList(text: string, file: string, options: SeatListOptions, problems: Problems): DraftSeat[] {
   const source: Source = { file, lineOf: () => null };
-  const isHeader = (cells: readonly string[]): boolean =>
-    columnNames.filter((column) => !OPTIONAL_COLUMNS.has(column) && findColumn(cells, column, options).length > 0)
-      .length >= 2;
-  const table = readCsvTable(text, source, problems, { isHeader, maxRows: MAX_SEATS_PER_EVENT });
-  if (table === null) {
-    const hint = 'name the columns section, row and seat, or list their headings under columns in the event file';
-    throw problems.fatal(
-      { source, at: 1 },
-      text.trim() === '' ? 'the file is empty' : `the file has no header; ${hint}`,
+  const rankHeader = (cells: readonly string[]): number => {
+    const known = columnNames.filter(
+      (column) => !OPTIONAL_COLUMNS.has(column) && findColumn(cells, column, options).length > 0,
     );
-  }
+    return known.length >= 2 ? 2 : Number(known.includes('seat'));
+  };
+  const table = readCsvTable(text, source, problems, { rankHeader, maxRows: MAX_SEATS_PER_EVENT });
+  if (table === null)
+    throw problems.fatal({ source, at: 1 }, text.trim() === '' ? 'the file is empty' : 'the file has no header');
   const indexes = readHeader(table.header, source, options, problems);
   const cellOf = ({ cells }: CsvRow, column: Column): string => cells[indexes.get(column) ?? -1] ?? '';
   const rows = withoutTotals(table.rows, cellOf, ({ line }) =>
@@ -87,6 +89,8 @@ export function readSeatList(text: string, file: string, options: SeatListOption
   );
   const headings = ignored.map(({ cell }) => cell);
   if (headings.length > 0) problems.warn(header, `ignoring the columns ${listNames(headings)}`);
+  const parseRow = singleLabelParser(rows.map((row) => cellOf(row, 'row')));
+  const parseSeat = singleLabelParser(rows.map((row) => cellOf(row, 'seat')));
 
   const listed = rows.flatMap((row, position): ListedSeat[] => {
     const place = { source, at: row.line };
@@ -108,9 +112,9 @@ export function readSeatList(text: string, file: string, options: SeatListOption
     }
     const read = <Value>(column: Column, parse: (cell: string) => Value): Value | undefined =>
       cellOf(row, column) === '' ? undefined : problems.attempt(place, column, () => parse(cellOf(row, column)));
-    const seat = { ...place, ...readSeat(read, options.currency, mark) };
+    const seat = { ...place, ...readSeat(read, { currency: options.currency, mark, parseRow, parseSeat }) };
     const ignoredCells = ignored.map(({ index }) => row.cells[index] ?? '');
-    return [{ seat, level: read('level', parseCell) ?? '', z: heights?.[position] ?? null, ignoredCells }];
+    return [{ seat, level: read('level', parseLabelCell) ?? '', z: heights?.[position] ?? null, ignoredCells }];
   });
   const seats = flattenLevels(
     listed,
@@ -144,8 +148,8 @@ function withoutTotals(rows: readonly CsvRow[], cellOf: CellOf, onTotals: (row: 
     const isTotals =
       [level, rowLabel, seat].some((cell) => ONLY_TOTAL.test(cell)) ||
       (ONLY_TOTAL.test(section) && (isAlone || rowLabel === '')) ||
-      (isAlone && WITH_TOTAL.test(section) && rowLabel === '') ||
-      (isAlone && lacksRow && countsOthers);
+      (isAlone && WITH_TOTAL.test(section) && !isLiteralCell(section) && rowLabel === '') ||
+      (isAlone && lacksRow && countsOthers && cellOf(row, 'category') === '');
     if (isTotals) onTotals(row);
     return !isTotals;
   });
@@ -168,18 +172,24 @@ function readHeights(
   return heights;
 }
 
+interface CellFormats {
+  readonly currency: string | null;
+  readonly mark: DecimalMark | null;
+  readonly parseRow: (cell: string) => string;
+  readonly parseSeat: (cell: string) => string;
+}
+
 function readSeat(
   read: <Value>(column: Column, parse: (cell: string) => Value) => Value | undefined,
-  currency: string,
-  mark: DecimalMark | null,
+  { currency, mark, parseRow, parseSeat }: CellFormats,
 ): Omit<DraftSeat, 'source' | 'at'> {
   const [x, y] = (['x', 'y'] as const).map((axis) => read(axis, (cell) => parseCoordinate(cell, mark)));
   const flags = read('flags', parseFlags) ?? [];
   return {
-    sectionLabel: read('section', parseCell) ?? ONLY_SECTION,
-    rowLabel: read('row', parseCell) ?? '',
-    seatLabel: read('seat', parseCell) ?? '',
-    category: read('category', parseCell) ?? '',
+    sectionLabel: read('section', parseLabelCell) ?? ONLY_SECTION,
+    rowLabel: read('row', parseRow) ?? '',
+    seatLabel: read('seat', parseSeat) ?? '',
+    category: read('category', parseLabelCell) ?? '',
     price: read('price', (cell) => parsePrice(cell, currency)) ?? null,
     position: x === undefined || y === undefined ? null : { x, y },
     flags: seatFlags.filter((flag) => flags.includes(flag)),
@@ -189,18 +199,6 @@ function readSeat(
         (cell) => /^(x|ja|wahr)$/i.test(cell) || (!/^(nein|falsch)$/i.test(cell) && parseBoolean(cell)),
       ) === true || flags.includes('blocked'),
   };
-}
-
-/** Undoes a number format, and refuses what a spreadsheet has destroyed. */
-function parseCell(cell: string): string {
-  if (
-    /^#(N\/A|REF!|NAME\?|VALUE!|DIV\/0!|#+)$|^\d([.,]\d+)?E\+\d+$|^\d\d?[-.] ?(Jan|Feb|Mar|Mrz|Apr|Ma[iy]|Ju[nl]|Aug|Sep|O[ck]t|Nov|De[cz])$/.test(
-      cell,
-    )
-  ) {
-    throw invalidValue(cell, 'was changed by a spreadsheet', 'format the column as text, and enter the value again');
-  }
-  return parseLabel(cell.replace(/^(\d+)[.,]00?$/, '$1'));
 }
 
 function findColumn(cells: readonly string[], column: Column, { columns }: SeatListOptions): number[] {
@@ -235,7 +233,7 @@ function readHeader(
         `several columns could be the ${column}: ${listNames(found.map((index) => cells[index] ?? ''))}; rename one`,
       );
     } else if (found.length === 0 && (named || column === 'seat')) {
-      const hint = `name its heading under columns.${column} in the event file`;
+      const hint = `name the columns in the first line, or set columns.${column} in the event file`;
       problems.add(place, `the header has no column ${quoted(named ?? column)}, only ${listNames(cells)}; ${hint}`);
     }
   }
@@ -245,6 +243,7 @@ function readHeader(
   const [, , currency] = /^(price|preis)\W+(?:in )?([A-Z]{3})\W*$/i.exec(cells[indexes.get('price') ?? -1] ?? '') ?? [];
   if (
     currency !== undefined &&
+    options.currency !== null &&
     currency.toUpperCase() !== options.currency &&
     Intl.supportedValuesOf('currency').includes(currency)
   ) {
@@ -257,16 +256,12 @@ function readHeader(
 /** Starts with a byte order mark, because Excel reads UTF-8 only with one. */
 export function writeSeatList(seats: readonly HallSeat[], currency: string): string {
   const rows = seats.map((seat) => [
-    seat.sectionLabel,
-    seat.rowLabel,
-    seat.seatLabel,
-    seat.category,
-    formatPrice(seat.price, currency),
+    ...[seat.sectionLabel, seat.rowLabel, seat.seatLabel, seat.category].map(writeLabelCell),
+    // A blocked seat without a price is stored with 0, and must not be free once it is opened.
+    seat.blocked && seat.price === 0 ? '' : formatPrice(seat.price, currency),
     seat.position?.x,
     seat.position?.y,
     [...seat.flags, ...(seat.blocked ? ['blocked'] : [])].join(' '),
   ]);
-  const guard = (text: string): string => text.replace(/^(?=[=+\-@＝＋－＠])/, "'");
-  // `escape_formulas` would also turn negative coordinates into text.
-  return stringify([WRITTEN_COLUMNS, ...rows], { bom: true, cast: { string: guard } });
+  return stringify([WRITTEN_COLUMNS, ...rows], { bom: true });
 }

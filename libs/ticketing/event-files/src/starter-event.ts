@@ -1,8 +1,10 @@
-import { decodeText } from '@seatlog/runtime';
-import { Scalar, stringify } from 'yaml';
+/** The event file that an organiser starts from. What only the organiser knows is blank, so nothing invented goes on sale. */
+import { stringify } from 'yaml';
+import { reportPriceGaps } from './build-hall.ts';
 import type { DraftSeat } from './draft.ts';
 import { EVENT_FILE_VERSION } from './event-schema.ts';
-import type { InputFile } from './parse-event.ts';
+import { inFile, type InputFile } from './parse-event.ts';
+import { MAX_PLAN_BYTES } from './limits.ts';
 import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
 import { EventFileError, type FileProblem, Problems } from './problems.ts';
 import { readSeatList } from './seat-list.ts';
@@ -11,35 +13,59 @@ export const SCHEMA_FILE = 'event.schema.json';
 
 export interface StarterOptions {
   readonly eventId: string;
-  readonly timeZone: string;
-  readonly now: Date;
-  /** Its name is the path from the event file. */
-  readonly plan?: InputFile | undefined;
+  /** The venue's, if the organiser has named it. */
+  readonly timeZone?: string | undefined;
+  /** The organiser's own zone. A comment offers it, because the venue may be elsewhere. */
+  readonly localTimeZone?: string | undefined;
+  readonly plan?: CheckedPlan | undefined;
 }
 
-const DAYS_AHEAD = 60;
+/** A plan as far as it can be read without an event file. */
+export interface CheckedPlan {
+  /** The path from the event file. */
+  readonly name: string;
+  readonly seats: readonly DraftSeat[];
+  /** The event file may still settle those of a seat list, by naming its columns or prices. */
+  readonly problems: readonly FileProblem[];
+  readonly warnings: readonly FileProblem[];
+  readonly isSeatList: boolean;
+}
+
 const MAX_NAMED_SECTIONS = 4;
-const EXAMPLE_HALL = `# Replace the sections with "plan: hall.json" for a pretix seating plan, or "plan: seats.csv" for a seat list.
+const NOT_FOR_SALE = /^(not available|unavailable|blocked)$/i;
+const EXAMPLE_HALL = `# An example. Describe your hall like this, or replace the sections with "plan: hall.json" or "plan: seats.csv".
 sections:
   - { name: Stalls, rows: A-P, seats: 40, aisles: [-10, 10] }
   - { name: Balcony, rows: 9, seats: 40, aisles: [0] }
+# Such as 22.50, or 0 for free seats.
 prices:
-  Stalls: 45.00
-  Balcony: 22.50
+  Stalls:\x20
+  Balcony:\x20
 # blocked: ["Stalls/A/1-4"]
 # flags: { wheelchair: ["Stalls/P/1-2"], companion: ["Stalls/P/3-4"] }`;
 
-/** Returns the text of an event file that can be applied as it is. */
-export function starterEvent({ eventId, timeZone, now, plan }: StarterOptions): string {
-  const day = (days: number): string => new Date(now.getTime() + days * 86_400_000).toISOString().slice(0, 10);
-  const name = eventId.replaceAll(/[-_]+/g, ' ').replace(/^./, (letter) => letter.toUpperCase());
+/** Returns the text of an event file, which can be applied once its blanks are filled in. */
+export function starterEvent({ eventId, timeZone = '', localTimeZone = '', plan }: StarterOptions): string {
   return `# yaml-language-server: $schema=${SCHEMA_FILE}
 version: ${EVENT_FILE_VERSION}
-${stringify({ id: eventId, name })}venue:
-  name: Town Hall
+${stringify({ id: eventId })}name:\x20
+venue:
+  name:\x20
   # address: 1 Main Street, Springfield
-# description: An evening of songs, with one interval.
 
+# The venue's time zone, such as ${localTimeZone.includes('/') ? localTimeZone : 'Europe/Berlin'}.
+timeZone: ${timeZone}
+# By the venue's clock, such as 2035-03-01 20:00.
+startsAt:\x20
+# saleStartsAt: 2035-01-15 10:00
+# refundableUntil: 2035-02-28 20:00
+
+# Such as EUR, GBP or USD.
+currency:\x20
+${plan === undefined ? EXAMPLE_HALL : describePlan(plan)}
+# standing: [{ name: Floor, capacity: 300, price: 25 }]
+
+# description: An evening of songs, with one interval.
 # The shop, the tickets and the mails show who sells. Only the name is required.
 # organiser:
 #   name: Town Hall Concerts
@@ -50,16 +76,6 @@ ${stringify({ id: eventId, name })}venue:
 #   privacy: https://example.org/privacy
 #   logo: logo.png
 
-# Times are those of the venue's clock.
-timeZone: ${timeZone}
-startsAt: ${day(DAYS_AHEAD)} 20:00
-# saleStartsAt: ${day(7)} 10:00
-# refundableUntil: ${day(DAYS_AHEAD - 1)} 20:00
-
-currency: EUR
-${plan === undefined ? EXAMPLE_HALL : describePlan(plan)}
-# standing: [{ name: Floor, capacity: 300, price: 25 }]
-
 maxSeatsPerOrder: 6
 # true refuses orders without a name and an e-mail address.
 requireContact: false
@@ -68,22 +84,29 @@ test: false
 `;
 }
 
-/** Lists the categories that need a price, and says where their seats are, because some plans have only ids for them. */
-function describePlan(plan: InputFile): string {
-  const unpriced = Map.groupBy(
-    seatsOf(plan).filter(({ price, blocked }) => price === null && !blocked),
-    (seat) => seat.category || seat.sectionLabel,
+/** Lists the categories without any price, and says where their seats are, because some plans have only ids for them. */
+function describePlan({ name, seats }: CheckedPlan): string {
+  const unpriced = [...Map.groupBy(seats, categoryOf)].filter(
+    ([, all]) => all.every(({ price }) => price === null) && all.some(({ blocked }) => !blocked),
   );
-  const blocked = [...unpriced.keys()].filter((name) => /^(not available|unavailable|blocked)$/i.test(name));
-  const prices = [...unpriced]
-    .filter(([name]) => !blocked.includes(name))
-    .map(([name, seats]) => [name, Object.assign(new Scalar(25), { comment: ` ${describeSeats(seats)}` })] as const);
-  const settings = {
-    plan: plan.name,
-    prices: prices.length > 0 ? new Map(prices) : undefined,
-    blocked: blocked.length > 0 ? blocked : undefined,
-  };
-  return stringify(settings).trimEnd();
+  const blocked = unpriced.map(([category]) => category).filter((category) => NOT_FOR_SALE.test(category));
+  const prices = unpriced
+    .filter(([category]) => !NOT_FOR_SALE.test(category))
+    .map(([category, all]) => `  # ${describeSeats(all)}\n  ${oneLine(category)}: `);
+  return [
+    `plan: ${oneLine(name)}`,
+    ...(prices.length > 0 ? ['# Such as 22.50, or 0 for free seats.', 'prices:', ...prices] : []),
+    ...(blocked.length > 0 ? [stringify({ blocked }).trimEnd()] : []),
+  ].join('\n');
+}
+
+function categoryOf(seat: DraftSeat): string {
+  return seat.category || seat.sectionLabel;
+}
+
+/** Quotes all but plain words, because YAML and the reader of event files give other text a meaning. */
+function oneLine(text: string): string {
+  return /^\p{L}[\p{L}\p{N} ./()_-]*$/u.test(text) && text !== 'null' ? text : JSON.stringify(text);
 }
 
 /** Such as `120 seats: Stalls 100, Balcony 20`. */
@@ -97,34 +120,25 @@ function describeSeats(seats: readonly DraftSeat[]): string {
   return sections.length === 1 ? `${count} in ${sections[0]?.[0]}` : `${count}: ${[...named, ...others].join(', ')}`;
 }
 
-/**
- * Returns what is wrong or doubtful in a seat list, which the event file may still settle by naming its currency and
- * columns. Throws an `InputError` for a JSON file that is no valid plan, because no setting helps with that.
- */
-export function checkPlan(plan: InputFile): readonly FileProblem[] {
+export function checkPlan(file: InputFile): CheckedPlan {
+  const { name } = file;
   const problems = new Problems();
+  let isSeatList = false;
+  let seats: readonly DraftSeat[] = [];
   try {
-    readSeats(plan, problems);
+    seats = inFile(file, MAX_PLAN_BYTES, (text) => {
+      isSeatList = !isPretixPlan(text, name);
+      return isSeatList
+        ? readSeatList(text, name, { currency: null, columns: {} }, problems)
+        : readPretixPlan(text, name, problems).seats;
+    });
+    // A cell with a mistake has its problem already.
     problems.throwIfAny();
-    return problems.warnings;
+    for (const all of Map.groupBy(seats, categoryOf).values()) reportPriceGaps(all, problems);
+    problems.throwIfAny();
+    return { name, seats, isSeatList, problems: [], warnings: problems.warnings };
   } catch (error) {
-    if (!(error instanceof EventFileError) || isPretixPlan(decodeText(plan.bytes, plan.name), plan.name)) throw error;
-    return error.problems;
+    if (!(error instanceof EventFileError)) throw error;
+    return { name, seats, isSeatList, problems: error.problems, warnings: [] };
   }
-}
-
-/** Returns none for a faulty plan. */
-function seatsOf(plan: InputFile): readonly DraftSeat[] {
-  try {
-    return readSeats(plan, new Problems());
-  } catch (error) {
-    if (error instanceof EventFileError) return [];
-    throw error;
-  }
-}
-
-function readSeats({ name, bytes }: InputFile, problems: Problems): readonly DraftSeat[] {
-  const text = decodeText(bytes, name);
-  if (isPretixPlan(text, name)) return readPretixPlan(text, name, problems).seats;
-  return readSeatList(text, name, { currency: 'EUR', columns: {} }, problems);
 }

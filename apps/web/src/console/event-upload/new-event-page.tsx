@@ -15,6 +15,7 @@ import { type Reply, sendRequest } from '../../page/http.ts';
 import { HallPreview } from '../../seat-map/hall-preview.tsx';
 import { Dialog } from '../../theme/dialog.tsx';
 import styles from './new-event.module.css';
+import { withFiles } from './with-files.ts';
 
 const MAX_UPLOAD_MIB = 16;
 /** The preview follows the typing after this pause. */
@@ -43,7 +44,10 @@ export default function NewEventPage() {
       ? `The files are larger than ${MAX_UPLOAD_MIB} MiB. Use the command seatlog events apply.`
       : "The files can't be read.";
     setFileProblem(files === null ? problem : null);
-    if (files !== null) setUpload(withFiles(upload, files));
+    if (files === null) return;
+    // After a proposal has become an event, a plan begins the next event.
+    const isDone = preview?.eventFile.isProposed === true && applied !== null && text.includes(applied.result.eventId);
+    setUpload((current) => withFiles(current, files, { shownText: text, isDone }));
   };
   const apply = async () => {
     const outcome = await action.post<EventOutcome>('/api/events', { ...upload, text });
@@ -222,6 +226,7 @@ function headingOf(preview: EventPreview | null, result: EventOutcome | null): s
   const { problems, dryRun, plan } = preview;
   const name = plan && performanceName(plan);
   if (result !== null) return `${name} is ${result.outcome === 'created' ? 'in the shop' : 'changed'}`;
+  if (dryRun === null && preview.eventFile.isProposed && problems.every(isBlank)) return 'Fill in the event file';
   if (dryRun === null) return `The files have ${countOf(problems.length, 'problem')}`;
   return {
     created: `${name} would go on sale with ${countOf(dryRun.seats, 'seat')}`,
@@ -229,6 +234,11 @@ function headingOf(preview: EventPreview | null, result: EventOutcome | null): s
     unchanged: `${name} would not change`,
     refused: `${name} can't be changed like this`,
   }[dryRun.outcome];
+}
+
+/** A setting that is still to be filled in, which is no mistake in a proposal. */
+function isBlank({ message }: UploadProblem): boolean {
+  return / is missing$|^the category .* has no price;/.test(message);
 }
 
 function Findings({
@@ -252,8 +262,12 @@ function Findings({
     </li>
   );
   const toLine = (line: string) => <li class={styles['sentence']}>{line}</li>;
-  const errors = [...problems.map(toItem), ...(dryRun?.refusals.map(toLine) ?? [])];
-  const notes = [...warnings.map(toItem), ...(dryRun?.notes.map(toLine) ?? [])];
+  const blanks = eventFile.isProposed ? problems.filter(isBlank) : [];
+  const errors = [
+    ...problems.filter((problem) => !blanks.includes(problem)).map(toItem),
+    ...(dryRun?.refusals.map(toLine) ?? []),
+  ];
+  const notes = [...blanks.map(toItem), ...warnings.map(toItem), ...(dryRun?.notes.map(toLine) ?? [])];
   return (
     <>
       {errors.length > 0 && (
@@ -284,18 +298,7 @@ function Changes({ dryRun: { outcome, changes } }: { readonly dryRun: EventOutco
   );
 }
 
-/** A new event file replaces everything. A plan replaces the one of the same name, or the proposal for another plan. A logo is added. */
-function withFiles(upload: EventUpload, files: readonly UploadedFile[]): EventUpload {
-  const isEventFile = ({ name }: UploadedFile) => /\.ya?ml$/i.test(name);
-  const kept = upload.files.filter((file) => !files.some(({ name }) => name === file.name));
-  if (files.some(isEventFile)) return { timeZone, files: [...files, ...kept.filter((file) => !isEventFile(file))] };
-  const isNamed =
-    files.some(({ name }) => upload.text?.includes(`plan: ${name}`)) ||
-    files.every(({ name }) => /\.(png|jpe?g)$/i.test(name));
-  return isNamed || kept.some(isEventFile) ? { ...upload, files: [...files, ...kept] } : { timeZone, files };
-}
-
-/** Sends the bytes, because the server knows the encodings of spreadsheets. */
+/** Sends the bytes, because a browser would replace what is not UTF-8 without a word. */
 async function readFile(file: File): Promise<UploadedFile> {
   const url = await new Promise<string>((resolve, reject) => {
     const reader = new FileReader();
@@ -309,6 +312,9 @@ async function readFile(file: File): Promise<UploadedFile> {
 function selectLine(editor: HTMLTextAreaElement | null, line: number): void {
   const lines = editor?.value.split('\n') ?? [];
   const start = lines.slice(0, line - 1).reduce((offset, { length }) => offset + length + 1, 0);
-  editor?.setSelectionRange(start, start + (lines[line - 1]?.length ?? 0));
+  const content = lines[line - 1] ?? '';
+  const end = start + content.length;
+  // In a blank, typing must add the value, and not replace the name of the setting.
+  editor?.setSelectionRange(content.endsWith(': ') ? end : start, end);
   editor?.focus();
 }

@@ -3,6 +3,15 @@ import { type ParsedEvent, parseEvent } from '../parse-event.ts';
 
 export const HEAD = 'id: gala\nname: Gala\ntimeZone: Europe/Berlin\nstartsAt: 2999-03-01 20:00\ncurrency: EUR\n';
 
+/** Fills in the blanks of a file of `events init`, except for its prices. */
+export function filledIn(starter: string, currency = 'EUR'): string {
+  return starter
+    .replace(/^name: $/m, 'name: Gala')
+    .replace(/^timeZone: $/m, 'timeZone: UTC')
+    .replace(/^startsAt: $/m, 'startsAt: 2999-03-01 20:00')
+    .replace(/^currency: $/m, `currency: ${currency}`);
+}
+
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
 /** Parses `gala.yaml`, which names the other files. */
