@@ -12,6 +12,13 @@ spec:
     acls:
       - { resource: { type: topic, name: '*' }, operations: [Create, Describe] }
       - { resource: { type: topic, name: waiting-room }, operations: [AlterConfigs] }
+      - { resource: { type: topic, name: reservation-events }, operations: [AlterConfigs] }
+      - { resource: { type: topic, name: reservation-events.dlq }, operations: [AlterConfigs] }
+      - { resource: { type: topic, name: refund-events }, operations: [AlterConfigs] }
+      - { resource: { type: topic, name: payment-events }, operations: [AlterConfigs] }
+      - { resource: { type: topic, name: simulated-payments }, operations: [AlterConfigs] }
+      # Its records show how an event was changed after its file.
+      - { resource: { type: topic, name: shop-changes }, operations: [AlterConfigs, Read] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser

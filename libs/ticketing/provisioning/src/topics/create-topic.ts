@@ -9,7 +9,7 @@ const MIN_ISR = 'min.insync.replicas';
 const OPTIONAL_CONFIGS = ['segment.ms', 'max.compaction.lag.ms', 'retention.ms', MIN_ISR];
 
 const OTHER_RETENTION =
-  "It keeps records for the cluster's default time, which may be shorter or longer. A restore needs shop-changes to reach back to its backup.";
+  "It keeps records for the cluster's default time, which must be longer than any outage of the shop, and than the age of your backups.";
 
 /**
  * Leaves out only the configs that the cluster refuses, and reports each to `warn`. Does not change an existing topic, but

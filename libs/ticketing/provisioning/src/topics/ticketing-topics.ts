@@ -12,6 +12,7 @@ import {
 } from '@seatlog/booking';
 import { createClient, type NewTopic, securityFromEnvironment } from '@seatlog/kafka-client';
 import { createTopic } from './create-topic.ts';
+import { FOR_EVER, upgradeOrderRetention } from './order-retention.ts';
 import { QUEUE_RETENTION_MS, upgradeQueueRetention } from './queue-retention.ts';
 
 /** Partitions of the event topics. Also the maximum number of workers in a group that can share the work. */
@@ -23,18 +24,17 @@ export function ticketingTopics(replicationFactor: number, partitions = DEFAULT_
   // Without the maximum lag, nothing would be compacted until a segment is full or a week old.
   const compacted = { ...configs, 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '600000' };
   const ofQueues = { ...configs, 'retention.ms': QUEUE_RETENTION_MS, 'segment.ms': '3600000' };
-  // It is small, and a restore needs it for as long as it needs reservation-events, whose retention may be raised.
-  const longLived = { ...configs, 'retention.ms': String(365 * 24 * 3_600_000) };
+  const kept = { ...configs, 'retention.ms': FOR_EVER };
   return [
-    { name: reservationEvents.name, partitions, replicationFactor, configs },
-    { name: refundEvents.name, partitions, replicationFactor, configs },
-    { name: paymentEvents.name, partitions, replicationFactor, configs },
-    { name: reservationDeadLetters.name, partitions: 1, replicationFactor, configs },
-    { name: simulatedPayments.name, partitions: 1, replicationFactor, configs },
+    { name: reservationEvents.name, partitions, replicationFactor, configs: kept },
+    { name: refundEvents.name, partitions, replicationFactor, configs: kept },
+    { name: paymentEvents.name, partitions, replicationFactor, configs: kept },
+    { name: reservationDeadLetters.name, partitions: 1, replicationFactor, configs: kept },
+    { name: simulatedPayments.name, partitions: 1, replicationFactor, configs: kept },
     { name: seatStates.name, partitions: 1, replicationFactor, configs: compacted },
     { name: eventStatistics.name, partitions, replicationFactor, configs: compacted },
     { name: waitingRoom.name, partitions: 1, replicationFactor, configs: ofQueues },
-    { name: shopChanges.name, partitions: 1, replicationFactor, configs: longLived },
+    { name: shopChanges.name, partitions: 1, replicationFactor, configs: kept },
   ];
 }
 
@@ -61,4 +61,5 @@ export async function createTicketingTopics(
   const results = await Promise.allSettled(topics.map((topic) => createTopic(admin, topic, warn)));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   await upgradeQueueRetention(admin, warn);
+  await upgradeOrderRetention(admin, warn);
 }
