@@ -18,7 +18,7 @@ import { createLogger } from '@seatlog/service';
 import { testRedis } from '@seatlog/test-services';
 import { expect, it, vi } from 'vitest';
 import { GroupOffsetsService } from './group-offsets.service.ts';
-import { LostLogService } from './lost-log.service.ts';
+import { IN_FLIGHT_MS, LostLogService, SEARCH_INTERVAL_MS } from './lost-log.service.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 
 /** Only a full read notices that the topic is a new one. */
@@ -27,8 +27,7 @@ const topic = reservationEvents.name;
 const configuration = { CONSUMER_GROUP: 'db-writer', PARTITION_KEY: 'seat' } as const;
 const logger = createLogger({ service: 'test', level: 'silent' });
 
-it('T17, T19, T21: rejects the orders that were only in the lost log, and requests what its records were to cause', async () => {
-  await using resources = new AsyncDisposableStack();
+async function startWorker(resources: AsyncDisposableStack) {
   const stored = resources.use(await databaseFixture());
   const { database } = stored;
   const { redisUrl: url } = resources.adopt(await testRedis(), (services) => services.stop());
@@ -73,6 +72,73 @@ it('T17, T19, T21: rejects the orders that were only in the lost log, and reques
     await seatLock.contacts.put(orderId, { name: userId, email: `${userId}@example.org` });
     return placed;
   }
+  return {
+    stored,
+    database,
+    seatLock,
+    cluster,
+    client,
+    positions,
+    orders,
+    watch,
+    position,
+    progress,
+    payments,
+    service,
+    repair,
+    accept,
+  };
+}
+
+it('T17: rejects an accepted order that the log has lost unnoticed, but none that waits or is in flight', async () => {
+  await using resources = new AsyncDisposableStack();
+  const { stored, database, seatLock, cluster, client, orders, service, accept } = await startWorker(resources);
+  const advance = (now: number) => service.advance(now, new AbortController().signal);
+  const statusOf = async ({ orderId }: PlacedOrder) => (await orders.readOrder(orderId))?.status;
+  const publish = (order: PlacedOrder) =>
+    client.producer().send({ topic, partition: 0, key: 'any', value: JSON.stringify(created(order)[0]) });
+  await advance(0);
+  const [lost, waiting, late] = [await accept('lost', 1), await accept('waiting', 2), await accept('late', 3)];
+  const parked = await accept('parked', 4);
+  const record_value = Buffer.from(JSON.stringify(created(parked)[0]));
+  const deadLetter = { topic, partition: 1, record_offset: 0, code: 'DECODE_FAILED', message: '', attempts: 1 };
+  await database
+    .insertInto('parked_records')
+    .values({ ...deadLetter, record_value })
+    .execute();
+  await publish(waiting);
+  expect(await advance(1000)).toBe('idle');
+
+  await cluster.restart();
+  await expect.poll(() => advance(2000).catch(() => 'idle'), { timeout: 60_000 }).toBeUndefined();
+  await advance(3000);
+  await publish(late);
+  await advance(3000 + IN_FLIGHT_MS);
+  await stored.apply(...created(waiting));
+  await client.admin().commitOffsets('db-writer', [{ topic, partition: 0, offset: 1 }]);
+  await advance(4000 + IN_FLIGHT_MS);
+  expect([await statusOf(lost), await statusOf(late)]).toEqual([undefined, undefined]);
+
+  await stored.apply(...created(late));
+  await client.admin().commitOffsets('db-writer', [{ topic, partition: 0, offset: 2 }]);
+  await advance(5000 + IN_FLIGHT_MS);
+  const statuses = await Promise.all([lost, waiting, late, parked].map(statusOf));
+  expect(statuses).toEqual(['REJECTED', 'CONFIRMED', 'CONFIRMED', undefined]);
+  expect(await seatLock.readSeats([seat(1)])).toMatchObject([{ state: 'FREE' }]);
+  expect(await database.selectFrom('outbox').select('payload').execute()).toContainEqual({
+    payload: expect.objectContaining({ type: 'ReturnRequested', orderId: lost.orderId }),
+  });
+
+  const unacknowledged = await accept('unacknowledged', 5);
+  for (const time of [2000, 3000, 3000 + IN_FLIGHT_MS]) await advance(SEARCH_INTERVAL_MS + time);
+  expect(await statusOf(unacknowledged)).toBe('REJECTED');
+});
+
+it('T17, T19, T21: rejects the orders that were only in the lost log, and requests what its records were to cause', async () => {
+  await using resources = new AsyncDisposableStack();
+  const worker = await startWorker(resources);
+  const { stored, database, seatLock, client, positions, orders, watch, position } = worker;
+  const { progress, payments, service, repair, accept } = worker;
   const [lost, half, givenUp] = [await accept('lost', 1), await accept('half', 2, 3), await accept('given-up', 4)];
   const [unmailed, mailed, refunded] = [
     await accept('unmailed', 5),

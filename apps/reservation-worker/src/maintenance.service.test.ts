@@ -12,7 +12,7 @@ it('T15, T20: frees no seat during a replay, and then runs each task whether or 
   const logger = createLogger({ service: 'test', level: 'silent' });
   const service = new MaintenanceService(
     { advance, failing: failing('order') } as never,
-    { repair } as never,
+    { repair, advance: vi.fn() } as never,
     { catchUp, failing: failing('lock') } as never,
     { isCurrent } as never,
     new Shutdown(logger),

@@ -33,6 +33,7 @@ export class MaintenanceService implements OnApplicationBootstrap, OnApplication
     this.#repeat('seat locks', () => this.seatLockSync.catchUp());
     this.#repeat('incomplete orders', (signal) => this.incompleteOrders.advance(Date.now(), signal));
     this.#repeat('lost log', (signal) => this.lostLog.repair(signal), MAX_REPAIR_RETRY_MS);
+    this.#repeat('lost orders', (signal) => this.lostLog.advance(Date.now(), signal), MAX_REPAIR_RETRY_MS);
   }
 
   onApplicationShutdown(): Promise<void> {

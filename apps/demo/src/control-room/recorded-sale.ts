@@ -109,7 +109,7 @@ export class RecordedSale {
     const isPending = this.tickets.undecided.some(({ orderId }) => !this.losses.has(orderId));
     const knownUntil = Math.min(Date.now() - SECOND_MS, isSelling ? (this.#seconds.at(-1)?.at ?? 0) : Infinity);
     const decided = await this.tickets.check(knownUntil, isSelling || isPending);
-    this.losses.withdraw(decided.map(({ orderId }) => orderId));
+    this.losses.withdraw(decided.flatMap(({ orderId, isLost }) => (isLost ? [] : orderId)));
   }
 
   /** `absentBrokers` are the names of those that are paused or down. */
@@ -142,12 +142,13 @@ export class RecordedSale {
 async function readDecisions(database: BookingDatabase, orderIds: readonly string[]): Promise<readonly DecidedOrder[]> {
   const rows = await database
     .selectFrom('reservations')
-    .select(['order_id', committedAt.as('at'), 'status'])
+    .select(['order_id', committedAt.as('at'), 'status', 'reason'])
     .where((where) => where('order_id', '=', where.fn.any(where.val([...orderIds]))))
     .execute();
   return rows.map((row) => ({
     orderId: row.order_id,
     at: row.at.getTime(),
     isConfirmed: row.status === 'CONFIRMED',
+    isLost: row.reason === 'INCOMPLETE',
   }));
 }

@@ -10,6 +10,8 @@ export interface DecidedOrder {
   readonly orderId: string;
   readonly at: number;
   readonly isConfirmed: boolean;
+  /** A worker has rejected it because its record was missing. */
+  readonly isLost?: boolean;
 }
 
 type FollowedOrder = Pick<SpikeOrder, 'orderId' | 'orderedAt' | 'acceptedAt'>;

@@ -1,5 +1,5 @@
 import { reservationEvents } from '@seatlog/booking';
-import type { Admin, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
+import type { Admin, KafkaClient, PartitionDescription, TopicPartition } from '@seatlog/kafka-client';
 import { byPartition, type PartitionLog, type TopicLog } from './positions/gaps.ts';
 
 const REQUEST_TIMEOUT_MS = 3000;
@@ -32,6 +32,12 @@ export class GroupOffsets {
   /** Includes partitions that no consumer has noticed yet. Rejects unless every partition responds. */
   async endOffsets(signal?: AbortSignal): Promise<Offsets> {
     return this.#list((await this.#describe(signal)).partitions, 'latest', signal);
+  }
+
+  /** Returns the leaders and the replicas of the partitions. */
+  async describePartitions(signal?: AbortSignal): Promise<readonly PartitionDescription[]> {
+    const [topic] = await this.#admin.describeTopics([this.#topic], limitOf(signal));
+    return topic?.partitions ?? [];
   }
 
   async readLog(signal?: AbortSignal): Promise<TopicLog> {

@@ -28,7 +28,10 @@ const FIRST_ID = '00000000-0000-0000-0000-000000000000';
 /** An order whose buyer has got 202. The reference is null if the API of an earlier release has accepted it. */
 export type AcceptedOrder = PlacedOrder & { readonly paymentReference: string | null };
 
-/** Returns those orders of our events of which the database lacks a record. A cancellation does not name the payment. */
+/**
+ * Returns those orders of our events of which the database lacks a record. A cancellation does not name the payment. An
+ * order with a dead letter is left out, because its record waits for an operator.
+ */
 export async function findUnrecordedOrders(
   database: BookingDatabase,
   orders: readonly AcceptedOrder[],
@@ -41,6 +44,9 @@ export async function findUnrecordedOrders(
     ) WITH ORDINALITY AS accepted (order_id, event_id, number)
     WHERE event_id IN (SELECT id FROM events) AND NOT EXISTS (
       SELECT FROM orders WHERE id = order_id AND status <> 'PENDING' AND payment_reference IS NOT NULL OFFSET 0
+    ) AND NOT EXISTS (
+      SELECT FROM parked_records
+      WHERE replayed_at IS NULL AND position(convert_to(order_id::text, 'UTF8') IN record_value) > 0
     )`.execute(database);
   return rows.flatMap(({ number }) => orders[number - 1] ?? []);
 }
