@@ -11,7 +11,7 @@ const MAX_PAGES = 18;
 const exists = (file: string) => existsSync(join(repositoryRoot, file));
 const read = (file: string) => readFileSync(join(repositoryRoot, file), 'utf8');
 const files = repositoryFiles();
-const pages = files.filter((file) => file.endsWith('.md') && !file.endsWith('.api.md'));
+const pages = files.filter((file) => file.endsWith('.md'));
 const manual = pages.filter((page) => /^(README|ARCHITECTURE|CONTRIBUTING|infra\/|docs\/(?!reference\/))/.test(page));
 
 const matches = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), ([, found = '']) => found);

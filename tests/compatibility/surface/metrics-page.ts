@@ -1,8 +1,6 @@
 /** Generates docs/reference/metrics.md from what the processes of a running shop serve. */
 import { page, table } from './reference.ts';
 
-export const UPDATE_METRICS = 'npm run build && UPDATE_SURFACE=true npx vitest run tests/compatibility/surface';
-
 /** Collects the descriptions of metrics from several scrapes, because a broker omits a metric without samples. */
 export class MetricDescriptions {
   readonly #bySource = new Map<string, Map<string, readonly [type: string, help: string]>>();
@@ -23,6 +21,6 @@ export class MetricDescriptions {
     });
     const introduction =
       "Each process serves these at `/metrics`, in Prometheus's format. The services add the label `service`, and the usual\n`nodejs_*` and `process_*` metrics. [Monitoring](../deployment.md#monitoring) has dashboards and alerts for them.";
-    return page('Metrics', [introduction, ...sections], UPDATE_METRICS);
+    return page('Metrics', [introduction, ...sections]);
   }
 }

@@ -1,64 +1,14 @@
-/** Starts and loads the parts of the product. Only this file knows where their sources are. */
-import { execFile } from 'node:child_process';
+/** Loads the parts of the product. Only this file knows where their sources are. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { PassThrough, Readable } from 'node:stream';
 import type { Command } from 'commander';
 import type { z } from 'zod';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { repositoryFiles } from '../../../scripts/repository-files.ts';
 
-export interface Outcome {
-  readonly ok: boolean;
-  /** stdout and stderr. */
-  readonly output: string;
-}
-
-export type Program = (args: readonly string[]) => Promise<Outcome>;
-
 /** Loads a module with Node.js itself, which is several times faster than the test runner. */
 const load = (file: string): unknown => createRequire(import.meta.url)(join(repositoryRoot, file));
-
-export function run(command: string, args: readonly string[]): Promise<Outcome> {
-  return new Promise((resolve) => {
-    execFile(command, args, { cwd: repositoryRoot }, (error, stdout, stderr) =>
-      resolve({ ok: error === null, output: stdout + stderr }),
-    );
-  });
-}
-
-const { scripts } = load('package.json') as { readonly scripts: Readonly<Record<string, string>> };
-
-/** Runs the line of the script as npm does, whose own start would take longer than the program. */
-const npmScript =
-  (name: string): Program =>
-  (args) =>
-    run('sh', ['-c', `${scripts[name]} "$@"`, name, ...args]);
-
-const nodeScript =
-  (file: string): Program =>
-  (args) =>
-    run(process.execPath, [file, ...args]);
-
-/** Runs in this process, because it is called about a hundred times. */
-async function seatlog(args: readonly string[]): Promise<Outcome> {
-  const cli = load('apps/cli/src/seatlog.ts') as {
-    seatlog(args: readonly string[], terminal: object): Promise<number>;
-  };
-  let output = '';
-  const stdout = new PassThrough().on('data', (chunk) => (output += String(chunk)));
-  const terminal = { stdin: Readable.from([]), stdout, stderr: stdout, env: {}, signal: AbortSignal.timeout(60_000) };
-  const code = await cli.seatlog(args, terminal).catch((error: unknown) => void stdout.write(String(error)));
-  await new Promise((resolve) => stdout.end(resolve));
-  return { ok: code === 0, output };
-}
-
-/** For a script that only stands for a command of `seatlog`. A process for each of its subcommands would take a minute. */
-function seatlogScript(name: string): Program {
-  const words = /bootstrap\.mjs seatlog (.*)/.exec(scripts[name] ?? '')?.[1]?.split(' ');
-  return words === undefined ? npmScript(name) : (args) => seatlog([...words, ...args]);
-}
 
 export type CommandTree = Command;
 
@@ -73,29 +23,13 @@ export async function commandTree(): Promise<CommandTree> {
   return program;
 }
 
-/** By the name that users type. */
-export const programs: Readonly<Record<string, Program>> = {
-  seatlog,
-  broker: nodeScript('apps/broker/src/main.ts'),
-  'npm run audit': npmScript('audit'),
-  'npm run bench': npmScript('bench'),
-  'npm run demo': npmScript('demo'),
-  'npm run drill': npmScript('drill'),
-  'npm run lab': seatlogScript('lab'),
-  'npm run load': seatlogScript('load'),
-  'npm run simulate': npmScript('simulate'),
-};
-
-/** Paths that deployments start. They cannot move without leaving a program behind. */
-export const PROVISIONING_PATHS = ['apps/provision/src/main.ts'];
-
 /** The sources of the product. */
 export const sources: readonly { readonly file: string; readonly text: string }[] = repositoryFiles()
   .filter((file) => /\.(ts|mjs)$/.test(file) && !/^tests\/|\.test\.ts$/.test(file))
   .map((file) => ({ file, text: readFileSync(join(repositoryRoot, file), 'utf8') }));
 
 /** Returns the source files in which a line matches the regular expression. */
-export function searchSources(pattern: string): string[] {
+function searchSources(pattern: string): string[] {
   const expression = new RegExp(pattern, 'm');
   return sources.filter(({ text }) => expression.test(text)).map(({ file }) => file);
 }

@@ -1,7 +1,9 @@
-/** Lists the HTTP routes of the services for the reference and the pins. */
+/** Lists the HTTP routes of the services for the reference. */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
+
+export const OPENAPI_FILE = 'tests/compatibility/surface/pins/booking-api.openapi';
 
 const GUARDS: Readonly<Record<string, string>> = { OperatorGuard: 'operator secret', LabModeGuard: 'lab mode' };
 /** A decorator with a literal path, the comment above it, and the decorators that follow it. */
@@ -13,9 +15,9 @@ interface OpenApi {
   readonly paths: Readonly<Record<string, Readonly<Record<string, { readonly summary?: string }>>>>;
 }
 
-/** Route and purpose, from the pin of the OpenAPI document. */
+/** Route and purpose, from the snapshot of the OpenAPI document. */
 export function shopRoutes(): string[][] {
-  const { paths } = JSON.parse(read('tests/compatibility/surface/pins/booking-api.openapi')) as OpenApi;
+  const { paths } = JSON.parse(read(OPENAPI_FILE)) as OpenApi;
   return Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, { summary = '' }]) => [`\`${method.toUpperCase()} ${path}\``, summary]),
   );
@@ -57,21 +59,4 @@ export function brokerRoutes(): string[][] {
     if (response === undefined) throw new Error(`Describe the route "${resource}" in ${import.meta.filename}`);
     return [`\`GET /partitions/:topic/:partition/${resource}${resource === 'segments' ? '' : '?offset='}\``, response];
   });
-}
-
-/** Service and route, for the services that have no OpenAPI document. */
-export function routeEntries(): string[] {
-  const unquoted = (rows: string[][]): string[] => rows.map(([route = '']) => route.replaceAll('`', ''));
-  const ofLab = read('load-tests/server/lab-routes.ts').matchAll(/routes\.(get|post|put|patch|delete)\(\s*'(.*?)'/g);
-  const ofNode = read('libs/broker/server/src/http/http-endpoints.ts').matchAll(/(?:case|pathname ===) '(\/.*?)'/g);
-  const routes = {
-    broker: [...Array.from(ofNode, ([, path]) => `GET ${path}`), ...unquoted(brokerRoutes())],
-    console: [
-      ...unquoted(controllerRoutes('console')),
-      ...Array.from(ofLab, ([, method = '', path]) => `${method.toUpperCase()} /api${path}`),
-    ],
-    'event-statistics': unquoted(controllerRoutes('event-statistics')),
-    'seat-projector': unquoted(controllerRoutes('seat-projector')),
-  };
-  return Object.entries(routes).flatMap(([service, ofService]) => ofService.map((route) => `${service} ${route}`));
 }

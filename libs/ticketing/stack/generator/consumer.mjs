@@ -63,8 +63,8 @@ export default function consumer(tree, { name }) {
   return () => {
     process.stdout.write(`
 Write your code in apps/${name}/src/orders.service.ts, and run it with npm start.
-Before npm test, and after each new variable, update the pins and the lists of variables:
-  npm run build && UPDATE_SURFACE=true npx vitest run tests/compatibility/surface
+Before npm test, and after each new variable, update the reference and the lists of variables:
+  npm run reference
 `);
   };
 }
