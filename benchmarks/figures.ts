@@ -3,13 +3,13 @@
  *
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
- * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `compose` is a smaller
- * sale in Compose, and `spike` compares a crowd with the minimal sale.
+ * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `spike`
+ * compares a crowd with the minimal sale.
  *
  * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. That benchmark warms
  * Kafka up until it stops improving. The README says so if the limit has ended the warm-up before that.
  *
- * Two options print the figures and change no file: `--headline` measures only `sale`, `crowd` and `spike`,
+ * Two options print the figures and change no file: `--headline` measures only `sale` and `spike`,
  * and `--small` tries the set-up with few buyers.
  */
 import { errorMessage } from '@seatlog/runtime';
@@ -37,7 +37,7 @@ function measure(name: FigureName): void {
   }
 }
 
-const defaults: readonly FigureName[] = flags.headline ? ['sale', 'crowd', 'spike'] : FIGURE_NAMES;
+const defaults: readonly FigureName[] = flags.headline ? ['sale', 'spike'] : FIGURE_NAMES;
 for (const name of named.length > 0 ? named : defaults) {
   try {
     measure(name);

@@ -7,8 +7,8 @@ import type { Result } from './measurements.ts';
 
 const resultOf = (...runs: Result['runs']): Result => ({ command: 'measure', runs });
 const RESPONSES = { ownP99Ms: 1000, ownUnserved: 0, peerP99Ms: 9600, peerUnserved: 4000 };
-const spike = (peerBest: number): Result =>
-  resultOf(...[300, 200, 250].map((ownAccepted) => ({ rate: 1000, ownAccepted, peerBest, ...RESPONSES })));
+const spike = (peerAccepted: number): Result =>
+  resultOf(...[300, 200, 250].map((ownAccepted) => ({ rate: 1000, ownAccepted, peerAccepted, ...RESPONSES })));
 
 it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those without runs', ([file, blocks]) => {
   const page = readFileSync(path.join(repositoryRoot, file), 'utf8');
@@ -22,12 +22,12 @@ it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those w
 it('says what happens to the buyers of the shop and of the minimal sale', () => {
   const text = headline({ spike: spike(500) }).replaceAll('\n', ' ');
   expect(text).toMatch(/250 orders per second\W+responds to every buyer, .* within 1.0 s/);
-  expect(text).toMatch(/up to 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
+  expect(text).toMatch(/accepts 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
 });
 
-it("publishes the shop's slowest p99 of a spike", () => {
+it('publishes the medians of a spike', () => {
   const runs = [700, 1300, 800].map((ownP99Ms) => ({ ...spike(500).runs[0], ownP99Ms }));
-  expect(headline({ spike: resultOf(...runs) })).toContain('within 1.3 s');
+  expect(headline({ spike: resultOf(...runs) })).toContain('within 0.80 s');
 });
 
 it('says that a Kafka that has not warmed up favours Seatlog', () => {

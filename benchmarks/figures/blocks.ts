@@ -17,9 +17,7 @@ const ratio: Format = (value) => value.toFixed(2);
 
 const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
 const TABLES: Blocks = {
-  sale: (sale) => saleBlock(sale, 'one broker'),
-  compose: (sale) => saleBlock(sale, 'in Compose'),
-  crowd: crowdBlock,
+  sale: saleBlock,
   spike: spikeBlock,
   kafka: kafkaBlock,
   followers: followersBlock,
@@ -63,18 +61,17 @@ function saleSentences(sale: Result): string {
 **sold after ${typical(sale, 'soldOutMs', wholeSeconds)} s**, none of them twice, and 99 % of the buyers have their tickets within **${typical(sale, 'payToTicketP99Ms', seconds)} s** of pressing Pay.`;
 }
 
-/** The shop's p99 is that of its slowest run. Its runs differ too much for their median to be repeatable. */
 function spikeSentences(spike: Result): string {
-  const treatment = (seller: string, p99Ms: number): string => {
+  const treatment = (seller: string): string => {
     const unserved = median(valuesOf(spike, `${seller}Unserved`));
     const served =
       unserved === 0 ? 'responds to every buyer' : `leaves ${thousands(unserved)} buyers without a response`;
-    return `${served}, and 99 % of its responses come within ${seconds(p99Ms)} s`;
+    return `${served}, and 99 % of its responses come within ${typical(spike, `${seller}P99Ms`, seconds)} s`;
   };
   return `**A spike.** When ${typical(spike, 'rate')} buyers per second order without pages or a queue, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**,
-${treatment('own', Math.max(...valuesOf(spike, 'ownP99Ms')))}. The much simpler
-[minimal sale](examples/minimal-sale/README.md) accepts up to ${typical(spike, 'peerBest')} per second; it
-${treatment('peer', median(valuesOf(spike, 'peerP99Ms')))}.`;
+${treatment('own')}. The much simpler
+[minimal sale](examples/minimal-sale/README.md) accepts ${typical(spike, 'peerAccepted')} per second; it
+${treatment('peer')}.`;
 }
 
 function kafkaSentences(kafka: Result): string {
@@ -87,10 +84,10 @@ in Kafka's best round, when all nodes and the client share ${fingerprint().cores
 ${share('readCpuRatio')} for reading, and ${share('writeMemoryRatio')} of its memory.${caveat}`;
 }
 
-function saleBlock(sale: Result, title: string): string {
+function saleBlock(sale: Result): string {
   const row = (label: string, name: string, format?: Format): Row => [label, figure(sale, name, format)];
   return withMethod(sale, [
-    ['', title],
+    ['', 'one broker'],
     row('fans', 'fans'),
     row('seats', 'seats'),
     row('sold out after, s', 'soldOutMs', wholeSeconds),
@@ -100,16 +97,6 @@ function saleBlock(sale: Result, title: string): string {
     row('p99 from Pay to the ticket, s', 'payToTicketP99Ms', seconds),
     row('fans who saw an error', 'errorFans'),
     ['runs that missed a threshold', String(sale.runs.filter((run) => run['missedThreshold'] === 1).length)],
-  ]);
-}
-
-function crowdBlock(crowd: Result): string {
-  return withMethod(crowd, [
-    ['buyers per second', figure(crowd, 'rate')],
-    ['accepted orders per second', figure(crowd, 'acceptedPerSecond')],
-    ['p99 from the planned arrival of a buyer until accepted, s', figure(crowd, 'acceptP99Ms', seconds)],
-    ['p99 from sending the order until confirmed, s', figure(crowd, 'confirmP99Ms', seconds)],
-    ['buyers without a response', figure(crowd, 'unservedBuyers')],
   ]);
 }
 
@@ -125,8 +112,8 @@ function spikeBlock(spike: Result): string {
     row('p99 until a buyer is accepted or refused, s', 'P99Ms', seconds),
     row('buyers without a response', 'Unserved'),
   ]);
-  return `For comparison, one generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
-in turns. Here, both use the same three brokers, PostgreSQL and Redis. A turn ends when its payments are captured.
+  return `One generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
+in turns. Both use the same three brokers, PostgreSQL and Redis. A turn ends when its payments are captured.
 
 ${table}`;
 }
@@ -148,7 +135,7 @@ function kafkaBlock(kafka: Result): string {
     row("Kafka's memory, MiB", 'PeerMemory'),
     row("Seatlog's memory, relative to Kafka's", 'MemoryRatio', ratio),
     row('rounds of the warm-up', 'WarmUpRounds'),
-    row("compilers, % of Kafka's CPU time", 'CompilerPercent'),
+    row("the part of Kafka's CPU time that still went into compiling its code, %", 'CompilerPercent'),
   ]);
 }
 

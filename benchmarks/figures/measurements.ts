@@ -4,9 +4,8 @@ import type { FollowersReport } from '../followers.ts';
 import type { KafkaRow } from '../kafka.ts';
 import type { CrowdsReport } from '../sale/crowds.ts';
 import { reportOf } from './commands.ts';
-import { applyEvent, SEATLOG_IN_COMPOSE, startComposeShop } from './compose-shop.ts';
 
-export const FIGURE_NAMES = ['sale', 'crowd', 'spike', 'kafka', 'followers', 'compose'] as const;
+export const FIGURE_NAMES = ['sale', 'spike', 'kafka', 'followers'] as const;
 export type FigureName = (typeof FIGURE_NAMES)[number];
 
 /** The numbers of one run. */
@@ -35,7 +34,7 @@ interface Measurement {
   readonly run: (count: number) => Iterable<Run>;
 }
 
-type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'latencyMs' | 'check'> & { readonly ok: boolean };
+type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'check'> & { readonly ok: boolean };
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
@@ -46,11 +45,9 @@ export const ARRIVAL_SECONDS = 60;
 
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
-  crowd,
   spike,
   kafka,
   followers,
-  compose,
 };
 
 function sale(options: Options): Measurement {
@@ -60,35 +57,6 @@ function sale(options: Options): Measurement {
   return { command, run: (count) => repeat(count, () => rehearse(command, seats)) };
 }
 
-function compose(options: Options): Measurement {
-  const { fans, seats } = options.isSmall ? SMALL_SALE : { fans: 3000, seats: 5000 };
-  const load = `load ${fanOptions(fans, options)} --event`;
-  function* run(count: number): Iterable<Run> {
-    using _shop = startComposeShop();
-    yield* repeat(count, (number) => {
-      applyEvent(`sale-${number}`, seats);
-      return rehearse(`${SEATLOG_IN_COMPOSE} ${load} sale-${number}`, seats);
-    });
-  }
-  return { command: `docker compose run --rm seatlog ${load} ID`, run };
-}
-
-function crowd(options: Options): Measurement {
-  const rate = crowdRate(options);
-  const command = `seatlog load --crowd --rate ${rate} --seconds ${CROWD_SECONDS}`;
-  const send = (): Run => {
-    const { counts, figures, latencyMs } = reportOf(command) as LoadReport;
-    return {
-      ...figures,
-      rate,
-      acceptedPerSecond: (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * CROWD_SECONDS),
-      acceptP99Ms: latencyMs.fromSchedule?.p99,
-      unservedBuyers: (figures['noResponseBuyers'] ?? 0) + counts.dropped,
-    };
-  };
-  return { command, run: (count) => repeat(count, send) };
-}
-
 /** The runs are rounds in which the same shop and the same minimal sale take turns. */
 function spike(options: Options): Measurement {
   const rate = crowdRate(options);
@@ -96,7 +64,6 @@ function spike(options: Options): Measurement {
   const command = `npm run bench -- overload --crowd --rates ${rates} --seconds ${CROWD_SECONDS}`;
   const run = (count: number): Iterable<Run> => {
     const { shop, minimal } = reportOf(command) as CrowdsReport;
-    const peerBest = Math.max(...minimal.map(({ acceptedPerSecond }) => acceptedPerSecond));
     return shop.slice(0, count).map((own, round) => ({
       rate,
       ownAccepted: own.acceptedPerSecond,
@@ -105,7 +72,6 @@ function spike(options: Options): Measurement {
       peerAccepted: minimal[round]?.acceptedPerSecond,
       peerP99Ms: minimal[round]?.waitMs.p99,
       peerUnserved: minimal[round]?.noResponse,
-      peerBest,
     }));
   };
   return { command, run };

@@ -99,7 +99,7 @@ export const BENCHMARKS = {
   },
   figures: {
     measures: 'all published figures',
-    positionals: { names: choices('sale', 'crowd', 'spike', 'kafka', 'followers', 'compose') },
+    positionals: { names: choices('sale', 'spike', 'kafka', 'followers') },
     options: {
       runs: integer(3),
       pace: optional('N', positive),
