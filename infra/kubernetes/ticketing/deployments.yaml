@@ -137,8 +137,6 @@ metadata:
   name: event-statistics
   labels: { app.kubernetes.io/name: event-statistics }
 spec:
-  # An instance of the former release must not run beside a new one. See docs/reference/upgrading.md.
-  strategy: { type: Recreate }
   selector:
     matchLabels: { app.kubernetes.io/name: event-statistics }
   template:
