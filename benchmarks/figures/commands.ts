@@ -8,7 +8,7 @@ import { showReport } from '../runner/report.ts';
  * Returns the standard output. No argument of the command may contain a space. A run that misses a threshold counts,
  * because a median without the slow runs would flatter the shop.
  */
-function execute(command: string): string {
+export function execute(command: string): string {
   const [program = '', ...args] = command.replace(/^seatlog /, 'node apps/cli/bin/seatlog.mjs ').split(' ');
   const { status, stdout, error } = spawnSync(program === 'node' ? process.execPath : program, args, {
     cwd: repositoryRoot,
