@@ -1,7 +1,9 @@
 // @module-tag long
 /** A copy of the checkout, with the changes that docs/reference/extending.md describes. */
+import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join, relative } from 'node:path';
+import { promisify } from 'node:util';
 import { isOwnMigration, readMigrations } from '@seatlog/booking-database';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { folderOfTest } from '@seatlog/local-stack/testing';
@@ -10,12 +12,21 @@ import { testServices } from '@seatlog/test-services';
 import { readRunningStack } from '@seatlog/ticketing-stack';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Command, runCommand } from '../command.ts';
+import { orderOf, placeOrder, send, untilStatus } from '../compatibility/releases/shop-requests.ts';
 import { loggingProcessesIn, reportLogTails } from '../log-tails.ts';
 import { openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, pay } from './shop-page.ts';
 
 const TIMEOUT_MS = 180_000;
-const COPIED = ['apps', 'libs', 'load-tests', 'examples/events', 'package.json', 'node_modules/@seatlog'];
+const COPIED = [
+  'apps',
+  'libs',
+  'load-tests',
+  'examples/events',
+  'package.json',
+  'tsconfig.base.json',
+  'node_modules/@seatlog',
+];
 
 /** The copy is inside the checkout, so it finds the installed packages. It has its own libraries, and runs their sources. */
 function createFork() {
@@ -30,12 +41,27 @@ function createFork() {
     fs.mkdirSync(folder, { recursive: true });
   fs.symlinkSync(join(repositoryRoot, '.cache/redis'), join(root, '.cache/redis'));
   vi.stubEnv('TEST_BUNDLES', 'false');
-  const details = join(root, 'libs/ticketing/booking/src/order-details.ts');
+  const edit = (file: string, text: string | RegExp, replacement: string) =>
+    fs.writeFileSync(join(root, file), fs.readFileSync(join(root, file), 'utf8').replace(text, replacement));
+  const seatlog = relative(repositoryRoot, join(root, 'apps/cli/src/main.ts'));
   return {
-    seatlog: relative(repositoryRoot, join(root, 'apps/cli/src/main.ts')),
+    root,
+    seatlog,
+    edit,
     migration: (file: string) => join(root, 'libs/ticketing/booking-database/src/migrations', file),
     declare: (field: string) =>
-      fs.writeFileSync(details, fs.readFileSync(details, 'utf8').replace('orderDetailFields = {', `$&${field},`)),
+      edit('libs/ticketing/booking/src/order-details.ts', 'orderDetailFields = {', `$&${field},`),
+    /** Returns a function that stops it. */
+    async startDemo(data: string, expected: string) {
+      const demo = new Command(seatlog, ['demo', '--no-build', '--brokers', '1', '--data', data]);
+      const stop = async () => {
+        demo.kill('SIGTERM');
+        await demo.exited;
+      };
+      onTestFinished(stop);
+      await demo.waitForOutput(expected, TIMEOUT_MS);
+      return stop;
+    },
   };
 }
 
@@ -45,16 +71,7 @@ describe('a fork with fields of its own', { tags: ['chromium', 'long'] }, () => 
   it('asks for them in each order, and shows them to the organiser after the next release', async () => {
     const [fork, data] = [createFork(), join(folderOfTest(), 'data')];
     reportLogTails(() => loggingProcessesIn(data));
-    const startDemo = async (expected: string) => {
-      const demo = new Command(fork.seatlog, ['demo', '--no-build', '--brokers', '1', '--data', data]);
-      const stop = async () => {
-        demo.kill('SIGTERM');
-        await demo.exited;
-      };
-      onTestFinished(stop);
-      await demo.waitForOutput(expected, TIMEOUT_MS);
-      return stop;
-    };
+    const startDemo = (expected: string) => fork.startDemo(data, expected);
     fork.declare("testColour: detailChoice('Test colour', ['Red', 'Blue']), motto: detailText('Test motto', 30)");
     const stopRefused = await startDemo('ALTER TABLE orders ADD COLUMN "test_colour" text;');
     await stopRefused();
@@ -112,6 +129,69 @@ describe('a fork with fields of its own', { tags: ['chromium', 'long'] }, () => 
     const headers = { authorization: `Bearer ${operatorSecret}` };
     const exported = await (await fetch(`${apps['console']}/api/sale/spring-gala/orders.csv`, { headers })).text();
     expect(exported.replaceAll('"', '')).toMatch(/,Test colour,Test motto.*,Blue,'=<b>Hi<\/b>/s);
+  });
+});
+
+describe('a fork with the business rule of the guide', { tags: ['chromium', 'long'] }, () => {
+  useBrowser();
+
+  it('sells four seats per e-mail address, also to orders that arrive together', async () => {
+    const [fork, data] = [createFork(), join(folderOfTest(), 'data')];
+    reportLogTails(() => loggingProcessesIn(data));
+    const guide = fs.readFileSync(join(repositoryRoot, 'docs/reference/extending.md'), 'utf8');
+    const [, file = '', code = ''] = /Create `(\S+email-limit\.ts)`:\s+```ts\n(.*?)```/s.exec(guide) ?? [];
+    fork.edit('libs/ticketing/seat-lock/src/types.ts', "| 'address'", "$& | 'email'");
+    fork.edit('libs/ticketing/contracts/src/problem.ts', "'card', 'address'", "$&, 'email'");
+    fs.writeFileSync(join(fork.root, file), code);
+    fork.edit('apps/booking-api/src/reservations/reservations.module.ts', 'buyer-limits.ts', 'email-limit.ts');
+    fork.edit('apps/booking-api/src/reservations/reservations.module.ts', /BuyerLimits/g, 'EmailLimit');
+    const tsc = join(repositoryRoot, 'node_modules/.bin/tsc');
+    const build = promisify(execFile)(tsc, ['-p', join(fork.root, 'apps/booking-api'), '--singleThreaded']);
+    expect((await build.catch((failure: { stdout: string }) => failure)).stdout).toBe('');
+
+    await fork.startDemo(data, 'Seatlog is running');
+    const { bookingApiUrl: api, apps } = readRunningStack(data)!.endpoints;
+    const headers = { 'content-type': 'application/json' };
+    await send(`${apps['console']}/api/stage/ghosts`, 'PUT', { headers, body: '{"perMinute":0}' });
+    const { seats } = (await send(`${api}/events/spring-gala/seats`)).body as { seats: Record<string, string>[] };
+    const free = seats.flatMap(({ seatId = '', state }) =>
+      state === 'FREE' && !seatId.endsWith('C-6-1') ? seatId : [],
+    );
+    const order = (email: string) => orderOf(api, 'ann', free.splice(-2), { email });
+
+    const declined = await order('ann@example.org');
+    expect((await placeOrder(api, { ...declined, body: declined.body.replace('tok_ok', 'tok_declined') })).status).toBe(
+      402,
+    );
+    const orders = await Promise.all(
+      ['ann', 'Ann', 'ANN', ' ann', 'ann', 'aNN'].map((name) => order(`${name}@example.org`)),
+    );
+    const responses = await Promise.all(orders.map((each) => placeOrder(api, each)));
+    const refusal = { status: 409, body: { code: 'PURCHASE_LIMIT_REACHED', holder: 'email', maxSeats: 4 } };
+    expect(responses.filter(({ status }) => status !== 202)).toMatchObject([refusal, refusal, refusal, refusal]);
+    const first = responses.findIndex(({ status }) => status === 202);
+    expect(await placeOrder(api, orders[first])).toEqual(responses[first]);
+    expect((await placeOrder(api, await order('bob@example.org'))).status).toBe(202);
+
+    // An order that waits for 3-D Secure cannot change to an address that is at its limit.
+    const other = await order('eve@example.org');
+    const waiting = { ...other, body: other.body.replace('tok_ok', 'tok_3ds') };
+    expect((await placeOrder(api, waiting)).body['code']).toBe('PAYMENT_ACTION_REQUIRED');
+    expect(await placeOrder(api, { ...waiting, body: waiting.body.replace('eve@', 'ann@') })).toMatchObject(refusal);
+    expect((await placeOrder(api, waiting)).body['code']).toBe('PAYMENT_ACTION_REQUIRED');
+
+    const page = await openPage(`${api}/hall/spring-gala`);
+    await chooseSeats(page, 'C-6-1');
+    await page.locator('[name=email]').fill('ann@example.org');
+    await pay(page, 'tok_ok');
+    await page.getByText('This event is limited to 4 seats per buyer').first().waitFor();
+    await page.goto('about:blank');
+
+    const statusUrl = api + String(responses[first]?.body['statusUrl']);
+    await untilStatus(statusUrl, 'CONFIRMED');
+    await send(statusUrl, 'DELETE');
+    const again = await order('ann@example.org');
+    await expect.poll(async () => (await placeOrder(api, again)).status).toBe(202);
   });
 });
 

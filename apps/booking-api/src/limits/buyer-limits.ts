@@ -7,7 +7,7 @@ import { SeatLimits } from '../checkout/ports.ts';
 import { CardCheck } from './card-check.ts';
 import { HoldLimits, withRoomForOrder, yieldsToPayment } from './hold-limits.ts';
 
-/** Applies the limits per session, card and address to the checkout. */
+/** Applies the limits per session, card and address to the checkout. A subclass can pass further `holders` to `acquire`. */
 @Injectable()
 export class BuyerLimits extends SeatLimits {
   constructor(
@@ -32,6 +32,7 @@ export class BuyerLimits extends SeatLimits {
     const { sessionId, address, payment } = request.command;
     const isFree = request.seatIds.every((seatId) => request.entry.prices.get(seatId) === 0);
     const holders = [
+      ...(lock.holders ?? []),
       ...(isFree ? this.limits.freeHolders(address) : []),
       ...this.limits.holders(sessionId, address, payment?.cardToken),
     ];
