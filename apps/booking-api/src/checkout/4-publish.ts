@@ -24,7 +24,7 @@ export class PublishStep {
       lockedUntil: order.attempt.lockedUntil,
       occurredAt: Date.now(),
       sessionId: command.isSessionDerived ? undefined : command.sessionId,
-      hasEmail: command.email ? true : undefined,
+      hasEmail: command.email || command.hasEmail ? true : undefined,
     });
     const outcome = await command.timer.measure('publish', this.publisher.publish(events));
     if (outcome.type === 'written') return outcome.records;

@@ -35,7 +35,8 @@ export interface OpenChallenge extends ChallengeFields {
   readonly hadOtherCard?: boolean;
   readonly openedAt: number;
   readonly expiresAt: number;
-  readonly command: Omit<OrderCommand, 'timer'>;
+  /** Without the contact, which is in `PendingContacts`, where it can be erased. */
+  readonly command: Omit<OrderCommand, 'timer' | 'name' | 'email'>;
 }
 
 /** The response of the order, or why it has failed. */
@@ -61,10 +62,10 @@ export class ChallengeStore {
     if (isOpen(existing) && (action === null || existing.challengeUrl !== undefined)) {
       return existing.expiresAt > times.expiresAt ? this.#save({ ...existing, ...times }) : existing;
     }
-    const { timer: _timer, ...own } = order.request.command;
+    const { timer: _timer, name: _name, email, ...own } = order.request.command;
     const { command, hadOtherCard = false } = isOpen(existing)
       ? existing
-      : { command: own, hadOtherCard: order.type === 'joined' };
+      : { command: { hasEmail: Boolean(email), ...own }, hadOtherCard: order.type === 'joined' };
     const { sessionId } = command;
     const challenge = await this.#save({
       orderId,
@@ -92,7 +93,7 @@ export class ChallengeStore {
     await this.#save({ ...challenge, reference, challengeUrl: undefined, isUnpublished: false }, RECHECK_MS);
   }
 
-  /** Forgets the command, with the buyer's details. Only the first outcome of an attempt is stored. */
+  /** Forgets the command. Only the first outcome of an attempt is stored. */
   async end({ orderId, attemptId }: OpenChallenge, outcome: ChallengeOutcome): Promise<void> {
     const current = await this.read(orderId);
     if (!isOpen(current) || current.attemptId !== attemptId) return;

@@ -84,6 +84,24 @@ describe('orders with a provider that has state, on two instances of the API', (
     expect([written(), await statuses()]).toEqual([[], ['action-required']]);
   });
 
+  it.each([
+    ['keeps', false],
+    ['does not bring back', true],
+  ])('%s the contact of a waiting order (erased: %s), and has no copy of it', async (_, isErased) => {
+    const contact = { name: 'Mira Example', email: 'mira@example.org' };
+    const payment = { method: 'card', cardToken: 'tok_3ds' };
+    const body = { userId: 'ann', seats: [seat(1)], payment, ...contact };
+    const { orderId, challengeUrl, path } = await startChallenge({ body });
+    const { contacts } = first.seatLock;
+    if (isErased) await contacts.delete([orderId]);
+    await sweep(second, 60_000);
+    expect(JSON.stringify(await first.app.get(ChallengeStore).read(orderId))).not.toMatch(/mira/i);
+    await answerChallenge(challengeUrl, 'pass');
+    await call(second, 'POST', path);
+    expect(written()).toMatchObject([{ orderId, hasEmail: true }]);
+    expect((await contacts.read([orderId])).get(orderId)).toEqual(isErased ? undefined : contact);
+  });
+
   it.each(['browser', 'webhook', 'timer', 'browser, webhook, timer'])(
     'P7: completes the order once, by %s',
     async (ways) => {

@@ -19,6 +19,8 @@ export interface OrderCommand extends ReservationRequest {
   readonly origin: string;
   /** Set if the API repeats an order that waits for the bank or for 3-D Secure. Such a request starts no new attempt. */
   readonly resumption?: Resumption;
+  /** Such a repeated order has no name and no e-mail address, and this says that the buyer has given an address. */
+  readonly hasEmail?: boolean;
   readonly timer: StepTimer;
 }
 
