@@ -1,6 +1,7 @@
 /** `@ClientAddress()` passes the address of the client to a route parameter. An IPv6 address is reduced to its network. */
+import { randomUUID } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { isIP, isIPv6 } from 'node:net';
+import { BlockList, isIP, isIPv6 } from 'node:net';
 import { createParamDecorator, Inject, Injectable, Optional, type PipeTransform } from '@nestjs/common';
 import { BookingProblem, requestFingerprint } from '@seatlog/booking';
 import { bareValue } from '@seatlog/runtime';
@@ -20,6 +21,23 @@ export abstract class AddressObserver {
   abstract observe(address: string, headers: IncomingHttpHeaders): void;
 }
 
+/** Private, shared, loopback and link-local networks. No buyer reaches a shop from one of them over the internet. */
+const INTERNAL = new BlockList();
+for (const network of [
+  '10.0.0.0/8',
+  '100.64.0.0/10',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '::1/128',
+  'fc00::/7',
+  'fe80::/10',
+]) {
+  const [start = '', bits] = network.split('/');
+  INTERNAL.addSubnet(start, Number(bits), isIPv6(start) ? 'ipv6' : 'ipv4');
+}
+
 const RequestSource = createParamDecorator(
   (_data, context): Source => context.switchToHttp().getRequest<FastifyRequest>(),
 );
@@ -28,12 +46,12 @@ const RequestSource = createParamDecorator(
 export class AddressPipe implements PipeTransform<Source, string> {
   constructor(
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER' | 'OPERATOR_SECRET'>,
+    private readonly configuration: Pick<Configuration, 'CLIENT_ADDRESS_HEADER' | 'OPERATOR_SECRET' | 'PUBLIC_SHOP'>,
     @Optional() @Inject(AddressObserver) private readonly observer?: AddressObserver,
   ) {}
 
   transform({ ip, headers }: Source): string {
-    const { CLIENT_ADDRESS_HEADER: header, OPERATOR_SECRET: secret } = this.configuration;
+    const { CLIENT_ADDRESS_HEADER: header, OPERATOR_SECRET: secret, PUBLIC_SHOP: isPublic } = this.configuration;
     const sent = headers['x-operator-secret'];
     // All buyers of a load test come from one address. With the secret, each session counts as an address of its own.
     if (sent !== undefined && hasBearerSecret(`Bearer ${String(sent)}`, secret))
@@ -45,8 +63,15 @@ export class AddressPipe implements PipeTransform<Source, string> {
     if (address === undefined) throw new BookingProblem('REQUEST_TIMEOUT', 'The connection is closed');
     const network = toNetwork(address);
     this.observer?.observe(network, headers);
-    return network;
+    // An internal address is that of a load balancer or a node, behind which all buyers would share one limit. The earlier
+    // entries of the header prove nothing, so the request gets an address of its own, and only its session limits it.
+    return (isPublic || forwarded !== undefined) && !isOnInternet(address) ? randomUUID() : network;
   }
+}
+
+function isOnInternet(address: string): boolean {
+  const version = isIP(address);
+  return version !== 0 && !INTERNAL.check(address, version === 6 ? 'ipv6' : 'ipv4');
 }
 
 export const ClientAddress = (): ParameterDecorator => RequestSource(AddressPipe);

@@ -1,6 +1,6 @@
 /**
  * Warns if many buyers seem to come from one address. That is usually the address of a load balancer, and the limits per
- * address then apply to all buyers together. Only the requests show this, so no check of the settings can find it.
+ * address then cannot tell a bot from the crowd. Only the requests show this, so no check of the settings can find it.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { Inject, Injectable } from '@nestjs/common';
@@ -43,7 +43,7 @@ export class SharedAddresses implements AddressObserver {
     this.#hasWarned = true;
     this.logger.warn(
       { address, sessions, ofSessions: this.#sessions.size, header, isHeaderSent: headers[header] !== undefined },
-      'many buyers share one address and its limits; if it is that of a load balancer or a node, make the header in ' +
+      'many buyers come from one address; if it is that of a load balancer or a node, make the header in ' +
         "CLIENT_ADDRESS_HEADER end with the buyer's address (see docs/kubernetes.md#the-ingress-controller)",
     );
   }
