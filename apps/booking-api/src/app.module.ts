@@ -10,6 +10,7 @@ import { BasketsModule } from './baskets/baskets.module.ts';
 import { CatalogueModule } from './catalogue/catalogue.module.ts';
 import { toProducerOptions } from './checkout/producer-options.ts';
 import type { Configuration } from './configuration.ts';
+import { HttpsRedirectModule } from './http/https-redirect.module.ts';
 import { ProblemFilter } from './http/problem.filter.ts';
 import { SchemaPipe } from './http/schema.pipe.ts';
 import { OverloadModule } from './overload/overload.module.ts';
@@ -32,6 +33,7 @@ import { WarmUpService } from './warm-up/warm-up.service.ts';
         closeTimeoutMs: 1500,
       }),
     }),
+    HttpsRedirectModule,
     CatalogueModule,
     BasketsModule,
     ReservationsModule,

@@ -72,7 +72,9 @@ export const configurationSchema = z
     ),
     REQUIRE_SESSION: field.boolean
       .default(false)
-      .describe('Refuses orders without a session, which are only as secret as their card token.'),
+      .describe(
+        'Refuses orders without a session, which are only as secret as their card token. PUBLIC_SHOP turns it on.',
+      ),
     CLIENT_ADDRESS_HEADER: field.headerName
       .optional()
       .describe('Header in which a reverse proxy sends the address of the client, such as x-forwarded-for.'),
@@ -114,7 +116,7 @@ export const configurationSchema = z
     PUBLIC_SHOP: field.boolean
       .default(false)
       .describe(
-        "Sets limits, and refuses to start with simulated payments for a real event, the demo's events or lab controls.",
+        "Sets limits, requires sessions, redirects plain HTTP, and refuses to start with simulated payments for a real event, the demo's events or lab controls.",
       ),
     SEATLOG_LAB: field.boolean
       .default(false)

@@ -7,9 +7,14 @@ const parse = (variables: object) =>
     safeParse: (data) => ({ success: true, data: data as PublicSettings }),
   }).safeParse(variables);
 
-it('E14: the switch sets the limits and protects the console, unless the operator has chosen a value', () => {
+it('E14: the switch sets the limits, requires sessions and protects the console, unless the operator has chosen a value', () => {
   const variables = { PUBLIC_SHOP: true, CLIENT_ADDRESS_HEADER: 'forwarded', MAX_SEATS_PER_SESSION: 4 };
-  const defaults = { MAX_HELD_SEATS_PER_ADDRESS: '48', MAX_DRAWN_PLACES_PER_ADDRESS: '8', PROTECT_CONSOLE: 'true' };
+  const defaults = {
+    MAX_HELD_SEATS_PER_ADDRESS: '48',
+    MAX_DRAWN_PLACES_PER_ADDRESS: '8',
+    PROTECT_CONSOLE: 'true',
+    REQUIRE_SESSION: 'true',
+  };
   expect(parse(variables)).toEqual({ success: true, data: { ...defaults, ...variables } });
   expect(parse({ PUBLIC_SHOP: false })).toEqual({ success: true, data: { PUBLIC_SHOP: false } });
   expect(parse({ PUBLIC_SHOP: true, CLIENT_ADDRESS_HEADER: 'forwarded' })).toMatchObject({

@@ -11,6 +11,7 @@ export const PUBLIC_DEFAULTS = {
   MAX_SEATS_PER_SESSION: '12',
   MAX_DRAWN_PLACES_PER_ADDRESS: '8',
   PROTECT_CONSOLE: 'true',
+  REQUIRE_SESSION: 'true',
 } as const;
 
 const SEAT_LIMITS = [
@@ -95,15 +96,14 @@ export const SETTING_CHECKS: readonly PublicCheck[] = [
     find: (settings) => limitsOff(SEAT_LIMITS, settings),
   },
   {
-    title:
-      'CLIENT_ADDRESS_HEADER is set; only the log of the booking API can show whether buyers still share an address',
+    title: 'CLIENT_ADDRESS_HEADER is set',
     services: ['booking-api'],
     find: ({ CLIENT_ADDRESS_HEADER }) =>
       faultIf(
         CLIENT_ADDRESS_HEADER === undefined,
         'CLIENT_ADDRESS_HEADER',
-        'is not set, so all buyers would share the limits of the proxy',
-        'name the header that your proxy sends, such as x-forwarded-for',
+        "is not set, so the shop cannot know a buyer's address",
+        'name the header that your proxy ends with that address, such as x-forwarded-for (see docs/kubernetes.md#the-ingress-controller)',
       ),
   },
   {
