@@ -88,7 +88,7 @@ x-broker-environment: &broker-environment
 # To use a server of your own, set its variable and add its overlay from infra/own.
 x-stores: &stores
   BROKERS: ${BROKERS:-broker-1:19092,broker-2:19092,broker-3:19092}
-  DATABASE_URL: ${DATABASE_URL:-postgres://seatlog@postgres:5432/seatlog}
+  DATABASE_URL: ${DATABASE_URL:-postgres://seatlog@postgres:5432/seatlog?sslmode=disable}
   KAFKA_SECURITY_PROTOCOL:
   KAFKA_SASL_MECHANISM:
   KAFKA_SASL_MECHANISMS:
@@ -173,7 +173,8 @@ x-variables:
     <<: *tracing, LOG_LEVEL, PAYMENT_RATE_LIMIT, PAYMENT_SIMULATOR_SECRET, WARM_UP_ORDERS
     }
   provision: &of-provision {
-    ALLOW_OTHER_TABLES, DOOR_SECRET, LOG_LEVEL, OPERATOR_SECRET, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT
+    ALLOW_OTHER_TABLES, DOOR_SECRET, LOG_LEVEL, OPERATOR_SECRET, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT,
+    TOKEN_SECRET
     }
   fulfilment: &of-fulfilment {
     <<: *tracing, ERASE_CONTACTS_AFTER_MS, GIVE_WAY, LOG_LEVEL, MAIL_FROM, MAX_MAILS_PER_ADDRESS,
@@ -391,7 +392,11 @@ services:
       DOOR_SECRET_FILE: /var/lib/seatlog/secrets/door.env
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
-    volumes: ['secrets:/var/lib/seatlog/secrets', './events:/var/lib/seatlog/events:ro']
+    volumes:
+      # Without its overlay, a public shop would become a demo. With SHOP_HOST, this names a volume that does not exist, so
+      # Compose refuses every command before it touches a container. The overlay replaces the entry.
+      - ${SHOP_HOST:+SHOP_HOST-is-set-but-the-overlay-in-infra-public-is-missing.}secrets:/var/lib/seatlog/secrets
+      - ./events:/var/lib/seatlog/events:ro
     depends_on: &after-stores
       broker-1: { condition: service_healthy }
       broker-2: { condition: service_healthy }

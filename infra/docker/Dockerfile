@@ -90,6 +90,7 @@ COPY --from=ticketing-packages /app ./
 COPY libs libs
 COPY examples/events examples/events
 COPY --from=programs /app/apps apps
+COPY infra/docker/links.mjs ./
 # On Kubernetes, provisioning creates these users in Seatlog's brokers.
 COPY infra/kafka/strimzi/users.yaml infra/kafka/strimzi/
 # Under a memory limit, V8 would choose so small a young generation that a crowd keeps the garbage collector busy.

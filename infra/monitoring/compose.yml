@@ -1,5 +1,6 @@
 # Adds Prometheus (http://localhost:9090) with the alert rules, and Grafana (http://localhost:3000) with the dashboards.
-#   docker compose -f docker-compose.yml -f infra/monitoring/compose.yml up --wait
+# Append it to COMPOSE_FILE in .env, after the overlays that you have:
+#   COMPOSE_FILE=docker-compose.yml:infra/monitoring/compose.yml
 
 x-monitor: &monitor
   init: true

@@ -1,5 +1,5 @@
 # Puts the shop on one HTTPS name. See docs/deployment.md#a-public-shop. Needs Docker Compose 2.24.4 or later.
-#   docker compose -f docker-compose.yml -f infra/public/compose.yml up --wait
+#   COMPOSE_FILE=docker-compose.yml:infra/public/compose.yml
 
 x-public: &public
   PUBLIC_SHOP: ${PUBLIC_SHOP:-true}
@@ -37,7 +37,7 @@ services:
     depends_on:
       booking-api: { condition: service_healthy }
 
-  # The API trusts the header with the buyer's address, so only the proxy may reach it.
+  # Only the proxy has ports. The API trusts the header with the buyer's address, and the brokers have no login.
   booking-api:
     ports: !reset []
     environment:
@@ -56,7 +56,11 @@ services:
     environment:
       SHOP_URL: *shop-url
 
+  event-statistics:
+    ports: !reset []
+
   payment-simulator:
+    ports: !reset []
     environment:
       PAYMENT_SIMULATOR_PUBLIC_URL: https://${SHOP_HOST}/simulated-bank
 
@@ -72,9 +76,15 @@ services:
 
   # There is no control room: the stage does not run, and the brokers and workers have no stagehand.
   stage: { scale: 0 }
-  broker-1: { command: !reset null }
-  broker-2: { command: !reset null }
-  broker-3: { command: !reset null }
+  broker-1:
+    command: !reset null
+    ports: !reset []
+  broker-2:
+    command: !reset null
+    ports: !reset []
+  broker-3:
+    command: !reset null
+    ports: !reset []
   reservation-worker: { command: [node, --enable-source-maps, apps/reservation-worker/dist/main.js] }
 
   seatlog:
@@ -95,6 +105,8 @@ services:
       IGNORED_BY_OVERLAY: >-
         ${CLIENT_ADDRESS_HEADER:+CLIENT_ADDRESS_HEADER} ${PROTECT_CONSOLE:+PROTECT_CONSOLE}
         ${SEATLOG_LAB:+SEATLOG_LAB} ${SEED_DEMO_EVENT:+SEED_DEMO_EVENT}
+    # Replaces the volume with which docker-compose.yml refuses SHOP_HOST.
+    volumes: ['secrets:/var/lib/seatlog/secrets']
 
 volumes:
   certificates:

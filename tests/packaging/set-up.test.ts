@@ -10,6 +10,7 @@ import { type BrokerServer, childEnvironment, freePort, repositoryRoot, startBro
 import { demoEvent, ticketingTopics } from '@seatlog/provisioning';
 import { testServices, type TestServices } from '@seatlog/test-services';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { startTicketing } from '@seatlog/ticketing-stack';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
@@ -85,6 +86,33 @@ describe('the set-up', () => {
     });
     expect(await runSetUp(validEnvironment())).toMatchObject({ code: 0 });
     expect(await readState()).toEqual(first);
+  });
+
+  it('E14: keeps a public shop public, and its secrets out of the log', async () => {
+    const shop = await testServices();
+    onTestFinished(() => shop.stop());
+    const databaseUrl = `${shop.databaseUrl}?sslmode=disable`;
+    const asDemo = { ...validEnvironment(), DATABASE_URL: databaseUrl };
+    const first = await runSetUp({
+      ...asDemo,
+      PUBLIC_SHOP: 'true',
+      SEED_DEMO_EVENT: 'false',
+      TOKEN_SECRET: 'a secret of thirty-two characters',
+      SHOP_URL: 'https://tickets.example.org',
+      DOOR_SECRET_FILE: path.join(folder, 'door.env'),
+    });
+    expect(first.code).toBe(0);
+    expect(first.log.flatMap(({ url }) => url ?? [])).toEqual(['https://tickets.example.org/door']);
+
+    const { code, log } = await runSetUp(asDemo);
+    expect([code, JSON.stringify(log.at(-1))]).toEqual([78, expect.stringContaining('PUBLIC_SHOP')]);
+    const demo = startTicketing({ dataDirectory: path.join(folder, 'demo'), external: { databaseUrl } });
+    await expect(demo).rejects.toThrow('public shop');
+    await using database = openDatabase({ url: databaseUrl, applicationName: 'set-up-test' });
+    expect(await database.selectFrom('events').select('id').execute()).toEqual([]);
+
+    expect(await runSetUp({ ...asDemo, PUBLIC_SHOP: 'false' })).toMatchObject({ code: 0 });
+    expect(await runSetUp(asDemo)).toMatchObject({ code: 0 });
   });
 
   it('migrates the database before it refuses an event file', async () => {

@@ -84,9 +84,11 @@ function environmentAsText(key: unknown, value: unknown): unknown {
 export function interpolate(text: string, variables: Readonly<Record<string, string>>): string {
   return text.replace(
     /\$(?:\$|\{(\w+)(?::-([^}]*)|:\+([^}]*)|:\?[^}]*)?\}|)/g,
-    (match, name?: string, fallback?: string, replacement?: string): string => {
+    (match, name?: string, fallback?: string, replacement?: string, offset = 0): string => {
       if (match === '$$') return '$';
-      if (replacement !== undefined) return variables[name ?? ''] ? replacement : "''";
+      // Compose parses first, so a whole value that becomes empty is text, and not null.
+      const empty = /\w/.test(text.charAt(Number(offset) + match.length)) ? '' : "''";
+      if (replacement !== undefined) return variables[name ?? ''] ? replacement : empty;
       const value = name === undefined ? undefined : variables[name] || fallback;
       if (value === undefined) throw new Error(`${match} has no value`);
       return value;

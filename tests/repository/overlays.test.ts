@@ -4,7 +4,15 @@ import { shopServices } from '@seatlog/contracts';
 import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { describe, expect, it } from 'vitest';
 import { isScalar, parseDocument } from 'yaml';
-import { interpolate, OVERLAY_VARIABLES, readCompose, readText, type Service, servicesOf } from './compose-file.ts';
+import {
+  interpolate,
+  OVERLAY_VARIABLES,
+  parseMount,
+  readCompose,
+  readText,
+  type Service,
+  servicesOf,
+} from './compose-file.ts';
 
 const services = servicesOf(readCompose('docker-compose.yml'));
 
@@ -47,8 +55,26 @@ describe('the public overlay', () => {
   const project = withOverlay('infra/public/compose.yml');
 
   it('E14: sets the switch for every program that checks it', () => {
-    const checked = ['booking-api', 'console', 'fulfilment', 'seatlog', 'provision'];
+    const checked = ['booking-api', 'console', 'fulfilment', 'provision', 'seatlog'];
     expect(namesWith(project, /"PUBLIC_SHOP":"true"/).toSorted()).toEqual(checked);
+  });
+
+  it('E14: publishes no port but those of the proxy', () => {
+    expect(namesWith(Object.fromEntries(services), /"ports":\["/)).toContain('broker-1');
+    expect(namesWith(project, /"ports":\["/)).toEqual([]);
+  });
+
+  it('E14: Compose refuses SHOP_HOST without it, because a volume is then not declared', () => {
+    const base = readCompose('docker-compose.yml', { SHOP_HOST: OVERLAY_VARIABLES.SHOP_HOST });
+    const guard = parseMount(base.services['provision']?.volumes?.[0] ?? '');
+    expect(guard.volume).toContain('SHOP_HOST');
+    expect(Object.keys(base.volumes ?? {})).not.toContain(guard.volume);
+    expect(project['provision']).toHaveProperty('volumes', [`secrets:${guard.folder}`]);
+  });
+
+  it('E14: lets provisioning see TOKEN_SECRET, and says that its own PostgreSQL has no TLS', () => {
+    const DATABASE_URL = expect.stringContaining('?sslmode=disable');
+    expect(project['provision']).toMatchObject({ environment: { TOKEN_SECRET: null, DATABASE_URL } });
   });
 
   it('gives the proxy as much of a busy machine as the booking API behind it', () => {

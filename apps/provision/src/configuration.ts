@@ -16,7 +16,11 @@ export const configurationSchema = z.object({
     .default(0)
     .describe('Time for which provisioning retries while the database or the brokers are slow or unreachable.'),
   SEED_DEMO_EVENT: field.boolean.default(false).describe('Puts the events of the demo on sale.'),
-  PUBLIC_SHOP: field.boolean.default(false).describe('Refuses SEED_DEMO_EVENT.'),
+  PUBLIC_SHOP: field.boolean
+    .optional()
+    .describe(
+      'Refuses SEED_DEMO_EVENT, and marks the database as that of a public shop, on which no demo starts. Only `false` removes the mark.',
+    ),
   EVENTS_FOLDER: field.path.optional().describe('Folder whose event files are applied, as by `seatlog events apply`.'),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
@@ -33,10 +37,9 @@ export const configurationSchema = z.object({
   DOOR_SECRET: bearerSecretField.optional().describe('If it is set, the logged link to the door has no secret.'),
   CONSOLE_URL: field.baseUrl
     .optional()
-    .describe('Address of the console, for a link with the generated secret in the log.'),
-  SHOP_URL: field.baseUrl
-    .optional()
-    .describe('Address of the shop, for a link to the door with the generated secret in the log.'),
+    .describe('Address of the console, for a link in the log, which has the generated secret only on localhost.'),
+  SHOP_URL: field.baseUrl.optional().describe('Address of the shop, for such a link to the door.'),
+  TOKEN_SECRET: z.string().optional().describe('Only checked, because a public shop does not use a generated one.'),
   TOKEN_SECRET_FILE: field.path
     .optional()
     .describe('File that stores a generated TOKEN_SECRET, for use with `node --env-file`.'),

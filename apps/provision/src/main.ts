@@ -5,7 +5,7 @@
  * Exit codes: 0 success, 78 invalid environment, 1 failure or timeout.
  */
 import { withPublicChecks } from '@seatlog/booking/public-shop';
-import { openDatabase } from '@seatlog/booking-database';
+import { isMarkedPublic, openDatabase, PublicDatabaseError, setPublicMark } from '@seatlog/booking-database';
 import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
 import {
   type ApplyProgress,
@@ -21,7 +21,7 @@ import { checkOwnServers } from './own-servers.ts';
 import { ProgressWatch } from './progress-watch.ts';
 import { reportLostDatabase } from './report-lost-database.ts';
 import { staffLinks } from './staff-links.ts';
-import { ensureTokenSecret } from './token-secret.ts';
+import { ensureTokenSecret, requireOwnTokenSecret } from './token-secret.ts';
 import { retryWhileUnavailable } from './unavailable.ts';
 
 const SERVICE = 'provision';
@@ -31,7 +31,7 @@ const MAX_WAIT_MS = 120_000;
 const CHECK_EVERY_MS = 250;
 
 const configuration = readConfigurationOrExit(SERVICE, withPublicChecks(SERVICE, configurationSchema));
-const { BROKERS, DATABASE_URL, REPLICATION_FACTOR, SEED_DEMO_EVENT, TOKEN_SECRET_FILE } = configuration;
+const { BROKERS, DATABASE_URL, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT, TOKEN_SECRET_FILE } = configuration;
 const logger = createLogger({ service: SERVICE, level: configuration.LOG_LEVEL });
 
 const database = openDatabase({ url: DATABASE_URL, applicationName: SERVICE, poolSize: 1 });
@@ -69,7 +69,11 @@ if (ignored !== null) {
 
 try {
   checkOwnServers(configuration);
+  requireOwnTokenSecret(configuration);
   keepChecking();
+  if (PUBLIC_SHOP === undefined && (await runStep('the database', () => isMarkedPublic(database)))) {
+    throw new PublicDatabaseError();
+  }
   await Promise.all([
     runStep('the database schema', () =>
       migrate(DATABASE_URL, {
@@ -79,6 +83,7 @@ try {
     ).then((versions) => logger.info({ versions }, 'database schema is up to date')),
     runStep('the topics', createTopics).then(() => logger.info('topics are ready')),
   ]);
+  if (PUBLIC_SHOP !== undefined) await runStep('the database', () => setPublicMark(database, PUBLIC_SHOP));
   await reportLostDatabase(database, BROKERS, logger);
   // After the migration, because the services of this release wait for that, and a bad file must not hold them up.
   const folder = configuration.EVENTS_FOLDER;
@@ -95,10 +100,15 @@ try {
   for (const { eventId, outcome, seats, changes, notes } of applied) {
     logger.info({ eventId, outcome, seats, changes, notes }, 'event is on sale');
   }
-  if (TOKEN_SECRET_FILE !== undefined && ensureTokenSecret(TOKEN_SECRET_FILE)) {
+  if (PUBLIC_SHOP !== true && TOKEN_SECRET_FILE !== undefined && ensureTokenSecret(TOKEN_SECRET_FILE)) {
     logger.info({ file: TOKEN_SECRET_FILE }, 'token secret created');
   }
-  for (const { page, url } of staffLinks(configuration)) logger.info({ url }, `open the ${page}`);
+  for (const { page, url } of staffLinks(configuration)) {
+    const hint = url.includes('#')
+      ? ''
+      : '; `docker compose exec console node links.mjs` prints the link with its secret';
+    logger.info({ url }, `open the ${page}${hint}`);
+  }
   await database.destroy();
 } catch (error) {
   logger.fatal({ error, reason: watch.wait.reason }, 'provisioning failed');

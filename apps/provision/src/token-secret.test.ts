@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { staffLinks } from './staff-links.ts';
-import { ensureTokenSecret } from './token-secret.ts';
+import { ensureTokenSecret, requireOwnTokenSecret } from './token-secret.ts';
 
 let folder: string;
 
@@ -19,8 +19,8 @@ it('E12: generates the secrets of the staff once, and puts them into links unles
   const settings = {
     OPERATOR_SECRET_FILE,
     DOOR_SECRET_FILE,
-    CONSOLE_URL: 'http://console.test',
-    SHOP_URL: 'http://shop.test',
+    CONSOLE_URL: 'http://localhost:8081',
+    SHOP_URL: 'http://localhost:8080',
   };
   const links = (more = {}) => staffLinks({ ...settings, ...more } as never).map(({ url }) => url);
   const first = links();
@@ -28,11 +28,22 @@ it('E12: generates the secrets of the staff once, and puts them into links unles
     readFileSync(OPERATOR_SECRET_FILE, 'utf8') + readFileSync(DOOR_SECRET_FILE, 'utf8'),
   );
   expect(first).toEqual([
-    `http://console.test/sale#secret=${OPERATOR_SECRET}`,
-    `http://shop.test/door#secret=${DOOR_SECRET}`,
+    `http://localhost:8081/sale#secret=${OPERATOR_SECRET}`,
+    `http://localhost:8080/door#secret=${DOOR_SECRET}`,
   ]);
   expect(OPERATOR_SECRET).not.toBe(DOOR_SECRET);
-  expect(links({ DOOR_SECRET: 'of-the-operator' })).toEqual([first[0], 'http://shop.test/door']);
+  expect(links({ DOOR_SECRET: 'of-the-operator' })).toEqual([first[0], 'http://localhost:8080/door']);
+  expect(links({ PUBLIC_SHOP: true })).toEqual(['http://localhost:8081/sale', 'http://localhost:8080/door']);
+  expect(links({ SHOP_URL: 'https://tickets.example.org' })[1]).toBe('https://tickets.example.org/door');
+});
+
+it('E14: a public shop needs a token secret of its own, and is told to keep one that was generated', () => {
+  const settings = { PUBLIC_SHOP: true, TOKEN_SECRET_FILE: join(folder, 'token.env') };
+  expect(() => requireOwnTokenSecret(settings)).toThrow('openssl rand');
+  ensureTokenSecret(settings.TOKEN_SECRET_FILE);
+  expect(() => requireOwnTokenSecret(settings)).toThrow(`cat ${settings.TOKEN_SECRET_FILE}`);
+  expect(() => requireOwnTokenSecret({ ...settings, TOKEN_SECRET: 'chosen' })).not.toThrow();
+  expect(() => requireOwnTokenSecret({ TOKEN_SECRET_FILE: settings.TOKEN_SECRET_FILE })).not.toThrow();
 });
 
 describe('token secret', () => {

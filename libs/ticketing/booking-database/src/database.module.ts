@@ -44,6 +44,7 @@ const CLOSE_TIMEOUT_MS = 1000;
 interface DatabaseConfiguration {
   readonly DATABASE_URL: string;
   readonly DATABASE_POOL_SIZE?: number;
+  readonly PUBLIC_SHOP?: boolean;
 }
 
 /** Provides the repositories, and reports the stalls of the service to the console. */
@@ -100,7 +101,8 @@ Module({
           poolSize: configuration.DATABASE_POOL_SIZE,
           onIdleError: (error) => logger.warn({ error }, 'idle database connection failed'),
         };
-        const { database, checked } = openGatedDatabase(options, { health, logger, stopping: stopping.signal });
+        const service = { health, logger, stopping: stopping.signal, isPublic: configuration.PUBLIC_SHOP };
+        const { database, checked } = openGatedDatabase(options, service);
         await checked;
         return database;
       },

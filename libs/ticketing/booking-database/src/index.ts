@@ -48,6 +48,7 @@ export {
   type StoredLogo,
 } from './catalogue/read-catalogue.ts';
 export { checkDatabase, DatabaseRefusedError } from './connection/check-database.ts';
+export { isMarkedPublic, PublicDatabaseError, setPublicMark } from './connection/public-mark.ts';
 export { DatabaseBatches, TARGET_BATCH_MS } from './connection/database-batches.ts';
 export {
   ConcurrentChangeError,

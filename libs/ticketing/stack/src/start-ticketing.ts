@@ -1,4 +1,10 @@
-import { CatalogueRepository, DatabaseRefusedError, MigrationError, openDatabase } from '@seatlog/booking-database';
+import {
+  CatalogueRepository,
+  DatabaseRefusedError,
+  isMarkedPublic,
+  MigrationError,
+  openDatabase,
+} from '@seatlog/booking-database';
 import { readDemoEvents } from '@seatlog/event-files';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { print } from '@seatlog/local-stack';
@@ -40,6 +46,7 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
   const { events, ownEvents = [], partitions, expectsCrowd = false, restore, rebuild = false, ...stack } = options;
   await checkExternalServices(stack.external ?? {});
+  if (stack.external?.databaseUrl !== undefined) await refusePublicShop(stack.external.databaseUrl);
   const restores = rebuild || restore !== undefined;
   let isNewDatabase = false;
   const started = await startStack({
@@ -86,6 +93,14 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
   });
   if (expectsCrowd) void favourApi(started.processes);
   return started;
+}
+
+/** A demo or a load test would put its own events on sale there, and mail the buyers links to localhost. */
+async function refusePublicShop(databaseUrl: string): Promise<void> {
+  await using database = openDatabase({ url: databaseUrl, applicationName: 'seatlog-seed' });
+  if (await isMarkedPublic(database)) {
+    throw new CommandError('DATABASE_URL names the database of a public shop. Unset it, or name another database.');
+  }
 }
 
 /** External brokers keep the records of earlier demos and load tests, which a new database would otherwise replay. */

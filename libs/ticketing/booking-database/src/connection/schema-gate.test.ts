@@ -3,13 +3,14 @@ import { createLogger, HealthRegistry } from '@seatlog/service';
 import { sql } from 'kysely';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { databaseFixture } from '../testing/database-fixture.ts';
+import { setPublicMark } from './public-mark.ts';
 import { openGatedDatabase } from './schema-gate.ts';
 
 const logger = createLogger({ service: 'test', level: 'silent' });
 
-async function statusAtStart(url: string, worksWithoutDatabase = false): Promise<string> {
+async function statusAtStart(url: string, worksWithoutDatabase = false, isPublic?: boolean): Promise<string> {
   const [health, stopping] = [new HealthRegistry(), new AbortController()];
-  const service = { health, logger, stopping: stopping.signal, worksWithoutDatabase };
+  const service = { health, logger, stopping: stopping.signal, worksWithoutDatabase, isPublic };
   const { database, checked } = openGatedDatabase({ url, applicationName: 'test' }, service);
   await checked;
   stopping.abort();
@@ -53,4 +54,14 @@ it('lets only a service that works without the database start while that is unav
   const url = `${stored.url}_missing`;
   expect(await statusAtStart(url)).toBe('unavailable');
   expect(await statusAtStart(url, true)).toBe('ok');
+});
+
+it("E14: a service with the settings of a demo is not ready on a public shop's database", async () => {
+  await using stored = await databaseFixture();
+  const statuses = () =>
+    Promise.all([true, false, undefined].map((isPublic) => statusAtStart(stored.url, false, isPublic)));
+  await setPublicMark(stored.database, true);
+  expect(await statuses()).toEqual(['ok', 'unavailable', 'ok']);
+  await setPublicMark(stored.database, false);
+  expect(await statuses()).toEqual(['ok', 'ok', 'ok']);
 });

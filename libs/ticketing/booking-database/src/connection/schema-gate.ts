@@ -1,7 +1,8 @@
 /**
  * Keeps a service from working on a schema that is older than it needs (T35). Until the database has all migrations of
  * this release, the service's connections fail as in an outage, it is not ready, and its consumers join no group. The
- * previous release therefore keeps its requests and partitions while provisioning runs, or has failed.
+ * previous release therefore keeps its requests and partitions while provisioning runs, or has failed. A service
+ * with the settings of a demo waits in the same way on the database of a public shop.
  *
  * The local stack migrates before it starts a service, and says so with SEATLOG_MIGRATED. A file that a developer has saved
  * since then is applied only at its next start, so a service that restarts must not wait for it.
@@ -12,6 +13,7 @@ import type { HealthRegistry, Logger } from '@seatlog/service';
 import type pg from 'pg';
 import { fileOf, type Migration, readMigrations } from '../migration-files.ts';
 import { type BookingDatabase, type DatabaseOptions, openDatabase } from './database.ts';
+import { refusePublicDatabase } from './public-mark.ts';
 
 const RETRY_MS = 1000;
 const UNDEFINED_TABLE = '42P01';
@@ -28,6 +30,8 @@ interface Service {
   readonly stopping: AbortSignal;
   /** Such a service waits only for a schema that it has found to be old, and not for a database that is down. */
   readonly worksWithoutDatabase?: boolean;
+  /** Its PUBLIC_SHOP, if the service has that variable. */
+  readonly isPublic?: boolean | undefined;
 }
 
 export interface GatedDatabase {
@@ -50,7 +54,10 @@ export function openGatedDatabase(options: DatabaseOptions, service: Service): G
   const database = openDatabase({
     ...options,
     checkConnection: async (client) => {
-      if (problem !== null && !isMigrated) await requireMigrations(client).catch(allowUnreadable);
+      if (problem !== null && !isMigrated) {
+        if (service.isPublic === false) await refusePublicDatabase(client);
+        await requireMigrations(client).catch(allowUnreadable);
+      }
       problem = null;
     },
   });
