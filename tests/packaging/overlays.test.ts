@@ -1,6 +1,9 @@
 // @module-tag kubectl
+import { spawnSync } from 'node:child_process';
 import { shopServices } from '@seatlog/contracts';
 import { describe, expect, it } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { readText, repository } from '../repository/compose-file.ts';
 import { controllerRoutes, shopRoutes } from '../compatibility/surface/routes.ts';
 import { type Manifest, Overlay } from './manifests.ts';
 
@@ -39,6 +42,7 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
     const inZones = [{ podAffinityTerm: { topologyKey: 'topology.kubernetes.io/zone', matchLabelKeys } }];
     for (const name of WITH_TWO_PODS) {
       expect(specOf(name)?.template.spec).toMatchObject({
+        dnsConfig: { options: expect.arrayContaining([{ name: 'timeout', value: '1' }]) },
         topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname', maxSkew: 1, matchLabelKeys }],
         affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: inZones } },
       });
@@ -50,6 +54,10 @@ describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) =
     expect(overlay.all('Job', 'Secret')).toEqual([]);
     const images = JSON.stringify(overlay.objects).match(/(?<="image":")[^"]+/g);
     expect(images?.filter((image) => !/:\d/.test(image))).toEqual([]);
+  });
+
+  it('lets the two pods of fulfilment leave half of the rate limit to new orders', async () => {
+    expect((await render(folder)).settings).toMatchObject({ PAYMENT_SETTLEMENT_PERCENT: '25' });
   });
 
   it('protects the console, whatever the config map says', async () => {
@@ -124,7 +132,30 @@ it('a public shop publishes the routes of buyers under one name, and none that t
   expect(overlay.settings).toMatchObject({
     PUBLIC_SHOP: 'true',
     SEED_DEMO_EVENT: 'false',
+    CLIENT_ADDRESS_HEADER: '',
     SHOP_URL: url,
     MAP_URL: url,
   });
+});
+
+it("a public shop keeps the links to tickets out of the ingress controller's log", async () => {
+  expect((await render('public')).all('Ingress')[0]).toHaveProperty('metadata.annotations', {
+    'nginx.ingress.kubernetes.io/enable-access-log': 'false',
+    'traefik.ingress.kubernetes.io/router.observability.accesslogs': 'false',
+  });
+});
+
+it('Traefik keeps as many connections to a pod as Caddy does, and as long', () => {
+  const [transport] = parseAllDocuments(readText('infra/kubernetes/public/traefik.yaml'));
+  const { maxIdleConnsPerHost, forwardingTimeouts } = transport!.toJS().spec;
+  expect(readText('infra/public/Caddyfile')).toContain(`keepalive_idle_conns_per_host ${maxIdleConnsPerHost}\n`);
+  expect(readText('infra/public/Caddyfile')).toContain(`keepalive ${forwardingTimeouts.idleConnTimeout}\n`);
+});
+
+it('Git ignores the keys and secrets that the manual writes', () => {
+  const names = readText('docs/kubernetes.md').match(/\b(\w+\.(key|env|dump)|node\.pem|token-secret)\b/g) ?? [];
+  const files = [...new Set(names)];
+  expect(files).toEqual(expect.arrayContaining(['ca.key', 'node.pem', 'shop.env']));
+  const { stdout } = spawnSync('git', ['check-ignore', ...files], { cwd: repository, encoding: 'utf8' });
+  expect(stdout.trim().split('\n')).toEqual(files);
 });

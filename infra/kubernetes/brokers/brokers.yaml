@@ -27,6 +27,9 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      # A lost node can take a pod of the cluster's DNS with it. Each query to that pod would otherwise wait for 5 s.
+      dnsConfig:
+        options: [{ name: timeout, value: '1' }, { name: attempts, value: '5' }]
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname

@@ -4,8 +4,12 @@ kind: Ingress
 metadata:
   name: shop
   labels: { app.kubernetes.io/name: shop, app.kubernetes.io/part-of: seatlog }
+  # The links to tickets have their token in the path, so the controller must not log requests.
+  annotations:
+    nginx.ingress.kubernetes.io/enable-access-log: 'false'
+    traefik.ingress.kubernetes.io/router.observability.accesslogs: 'false'
 spec:
-  # Name the class of your ingress controller, unless `kubectl get ingressclass` shows a default one.
+  # Name the class of your ingress controller, unless `kubectl get ingressclass` shows a default one. On GKE, name none.
   # ingressClassName: traefik
   tls:
     - { hosts: [from-shop-url], secretName: shop-tls }

@@ -13,10 +13,11 @@ configMapGenerator:
     behavior: merge
     literals:
       - SHOP_URL=https://tickets.example.com
+      # The header that ends with the buyer's address. It depends on your cluster, and the booking API does not start
+      # without it. See docs/kubernetes.md#the-ingress-controller.
+      - CLIENT_ADDRESS_HEADER=
       - PUBLIC_SHOP=true
       - SEED_DEMO_EVENT=false
-      # The two pods of fulfilment together leave half of PAYMENT_RATE_LIMIT to new orders.
-      - PAYMENT_SETTLEMENT_PERCENT=25
 # Every other address for browsers follows from SHOP_URL.
 replacements:
   - source: { kind: ConfigMap, name: ticketing, fieldPath: data.SHOP_URL }

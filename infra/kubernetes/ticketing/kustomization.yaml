@@ -16,6 +16,8 @@ configMapGenerator:
       - HTTP_HOST=0.0.0.0
       - HTTP_PORT=8080
       - PAYMENT_SIMULATOR_URL=http://payment-simulator
+      # The two pods of fulfilment together leave half of PAYMENT_RATE_LIMIT to new orders.
+      - PAYMENT_SETTLEMENT_PERCENT=25
       # Its last entry must be the buyer's address. See docs/kubernetes.md#the-ingress-controller.
       - CLIENT_ADDRESS_HEADER=x-forwarded-for
       - MAX_HELD_SEATS_PER_ADDRESS=48
