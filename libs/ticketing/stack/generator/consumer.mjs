@@ -50,7 +50,7 @@ export default function consumer(tree, { name }) {
   for (const file of readdirSync(here('app'), { recursive: true }).filter((each) => each.endsWith('.template'))) {
     tree.write(`apps/${name}/${file.replace(/\.template$/, '')}`, render(`app/${file}`));
   }
-  insert(SERVICES, '];\n\n/** Returns the folder', render('row.template'));
+  insert(SERVICES, '];\n\n/** Every consumer group', render('row.template'));
   insert(COMPOSE, '  payment-simulator:\n', render('compose.template'));
   // The update of the reference adds the other variables of its schema.
   insert(COMPOSE, '  all: &of-all', `  ${name}: &of-${name} { LOG_LEVEL }\n`);
