@@ -131,7 +131,7 @@ export function isOpen(challenge: Challenge | null): challenge is OpenChallenge 
 }
 
 /**
- * A slow bank has no code of its own, because clients of earlier releases must retry with the same key, as they do after
+ * A slow bank has no code of its own, because clients must retry with the same key, as they do after
  * `RESERVATION_UNKNOWN`. `isLate`: the provider has not responded in time, so the buyer may have authenticated already.
  */
 export function challengeProblem(challenge: OpenChallenge, isLate: boolean, isSearching: boolean): BookingProblem {
@@ -145,7 +145,7 @@ export function challengeProblem(challenge: OpenChallenge, isLate: boolean, isSe
   if (challengeUrl !== undefined) {
     return new BookingProblem('PAYMENT_ACTION_REQUIRED', undefined, { members: { ...members, challengeUrl } });
   }
-  const options = { members: { ...members, reservationId: orderId }, retryAfterSeconds: 1 };
+  const options = { members, retryAfterSeconds: 1 };
   return new BookingProblem('RESERVATION_UNKNOWN', 'The bank has not decided yet', options);
 }
 

@@ -9,7 +9,7 @@ import type { StepTimer } from './step-timer.ts';
 export interface OrderCommand extends ReservationRequest {
   /** The buyer. `userId` is only a name that is stored with the order. */
   readonly sessionId: string;
-  /** The client sent no session. Such an order gets the responses of release 0.1.0, which had no sessions. */
+  /** The client sent no session, so `sessionId` is derived from the request. */
   readonly isSessionDerived: boolean;
   /** Address of the client. */
   readonly address: string;

@@ -34,7 +34,7 @@ export async function fakeShop({
     if (hall < 500 && orders.length >= hall) return [409, { code: 'SEAT_TAKEN' }];
     confirmedAt.push(Math.max(Date.now(), confirmedAt.at(-1) ?? 0) + msPerOrder);
     const id = String(orders.push(seats) - 1);
-    return [202, { reservationId: id, token: id, statusUrl: `/reservations/${id}`, seats: priced(seats) }];
+    return [202, { orderId: id, token: id, statusUrl: `/reservations/${id}`, seats: priced(seats) }];
   };
   const routes: Record<string, (seats: readonly string[], id: number) => [number, object]> = {
     'GET /events': () => [200, ['gala', 'real'].map((eventId) => ({ eventId, test: eventId === 'gala' }))],

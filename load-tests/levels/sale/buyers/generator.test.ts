@@ -30,7 +30,7 @@ async function scriptedApi(replies: readonly Reply[]) {
       seen.push({ key, seats });
       if (reply === 'hang up') return void request.socket.destroy();
       const accepted = {
-        reservationId: `order-${key}`,
+        orderId: `order-${key}`,
         token: key,
         statusUrl: `/reservations/${key}`,
         seats: seats.map((seatId) => ({ seatId, reservationId: `${key}-${seatId}` })),
