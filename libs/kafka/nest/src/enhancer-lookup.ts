@@ -102,8 +102,13 @@ function parametersOf(method: HandlerMethod, pipes: readonly PipeTransform[]): P
   });
 }
 
+/** Has the global enhancers. */
+export function applicationConfigOf(method: HandlerMethod): ApplicationConfig {
+  return method.module?.providers.get(ApplicationConfig)?.instance as ApplicationConfig;
+}
+
 function globalEnhancers(method: HandlerMethod): ApplicationConfig {
-  const config = method.module?.providers.get(ApplicationConfig)?.instance as ApplicationConfig;
+  const config = applicationConfigOf(method);
   const [scoped] = [
     ...config.getGlobalRequestGuards(),
     ...config.getGlobalRequestInterceptors(),

@@ -9,9 +9,6 @@ import {
 } from '@nestjs/common';
 import { caughtTypes, type Enhancers, type Parameter } from './enhancer-lookup.ts';
 
-export const IGNORED_ENHANCERS =
-  'runs without its guards, interceptors, pipes and filters: set enhancers to true to apply them, or to false if they are only for HTTP';
-
 /** The protected members with which Nest's two validation pipes decide whether to skip a parameter. */
 interface ValidationRules {
   readonly expectedType?: Type;
@@ -34,6 +31,11 @@ function pipeWarning(parameters: readonly Parameter[]): string | undefined {
 
 function isValidationPipe(pipe: PipeTransform): boolean {
   return pipe instanceof ValidationPipe || pipe instanceof StandardSchemaValidationPipe;
+}
+
+/** Nest's validation pipes skip a parameter without a decorator. */
+export function skipsPlainRecord(pipe: PipeTransform): boolean {
+  return isValidationPipe(pipe) && !isValidated({ index: 0, type: 'custom', pipes: [pipe] });
 }
 
 function isValidated(parameter: Parameter): boolean {

@@ -25,7 +25,7 @@ import {
   ValidationPipe,
   type ValidationPipeOptions,
 } from '@nestjs/common';
-import { APP_FILTER, APP_GUARD, Reflector } from '@nestjs/core';
+import { APP_FILTER, APP_GUARD, APP_PIPE, Reflector } from '@nestjs/core';
 import { Test } from '@nestjs/testing';
 import { type ConsumedRecord, createClient, defineTopic, string } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
@@ -143,12 +143,11 @@ it.each(['providers', 'controllers'])('applies the enhancers of %s in order, wit
   ]);
 });
 
-it.each<[Partial<KafkaModuleOptions>, string[], number]>([
-  [{}, ['a'], 1],
-  [{ enhancers: false }, ['a'], 0],
-  [{ enhancers: true }, ['class', 'method', 'A'], 0],
-  [{ enhancers: 'all' }, ['global', 'class', 'method', 'A'], 0],
-])('with %j, calls %j and warns %i times', async (options, expected, warningCount) => {
+it.each<[Partial<KafkaModuleOptions>, string[]]>([
+  [{ enhancers: false }, ['a']],
+  [{ enhancers: true }, ['class', 'method', 'A']],
+  [{ enhancers: 'all' }, ['global', 'class', 'method', 'A']],
+])('with %j, calls %j', async (options, expected) => {
   @UseGuards(noting('class'))
   class Worker {
     @UseGuards(noting('method'))
@@ -159,8 +158,46 @@ it.each<[Partial<KafkaModuleOptions>, string[], number]>([
     }
   }
   const providers = [Worker, { provide: APP_GUARD, useValue: noting('global') }];
-  expect(await run({ providers }, ['a'], options)).toHaveLength(warningCount);
+  expect(await run({ providers }, ['a'], options)).toEqual([]);
   expect(calls).toEqual(expected);
+});
+
+class Refusal {
+  canActivate = () => false;
+  transform = () => Promise.reject(new BadRequestException());
+}
+
+it.each<[string, { ofClass?: ClassDecorator; ofMethod?: MethodDecorator; global?: object }, string]>([
+  ['a guard of its method', { ofMethod: UseGuards(Refusal) }, 'its guards'],
+  ['a guard of its class', { ofClass: UseGuards(Refusal) }, 'its guards'],
+  ['a pipe of its method', { ofMethod: UsePipes(Refusal) }, 'its guards, interceptors, pipes'],
+  ['a global guard', { global: { provide: APP_GUARD } }, 'the global guard Refusal'],
+  ['a scoped global guard', { global: { provide: APP_GUARD, scope: Scope.REQUEST } }, 'the global guard Refusal'],
+  ['a global pipe', { global: { provide: APP_PIPE } }, 'the global pipe Refusal'],
+])('does not start a handler with %s until `enhancers` is set', async (_, { ofClass, ofMethod, global }, cause) => {
+  @(ofClass ?? SetMetadata('unused', true))
+  class Worker {
+    @(ofMethod ?? SetMetadata('unused', true))
+    @KafkaHandler(plain)
+    handle({ value }: Job) {
+      calls.push(value);
+    }
+  }
+  const providers = [Worker, { provide: 'unused', useClass: Refusal, ...global }];
+  await expect(run({ providers }, ['a'])).rejects.toThrow(`Worker.handle would run without ${cause}`);
+  expect(calls).toEqual([]);
+});
+
+it('starts a plain handler beside the global validation pipes of Nest, which would skip its records', async () => {
+  class Worker {
+    @KafkaHandler(plain)
+    handle({ value }: Job) {
+      calls.push(value);
+    }
+  }
+  const pipe = { provide: APP_PIPE, useValue: new StandardSchemaValidationPipe() };
+  expect(await run({ providers: [Worker, pipe] }, ['a'])).toEqual([]);
+  expect(calls).toEqual(['a']);
 });
 
 it('retries the errors that no filter handles, and those of a guard that can pass', async () => {

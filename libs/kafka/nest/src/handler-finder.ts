@@ -2,8 +2,9 @@ import type { Type } from '@nestjs/common';
 import type { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { STATIC_CONTEXT } from '@nestjs/core/injector/constants.js';
 import { enhancedCall, type Method } from './enhanced-call.ts';
-import { findEnhancers, type HandlerMethod, hasEnhancers } from './enhancer-lookup.ts';
-import { enhancerWarnings, IGNORED_ENHANCERS } from './enhancer-warnings.ts';
+import { requireNoEnhancers } from './enhancer-choice.ts';
+import { findEnhancers, type HandlerMethod } from './enhancer-lookup.ts';
+import { enhancerWarnings } from './enhancer-warnings.ts';
 import {
   EVENT_METADATA,
   HANDLER_METADATA,
@@ -109,14 +110,14 @@ export class HandlerFinder {
       }
       const method: HandlerMethod = { type, holder, name, module };
       const call: Method = (...parameters) => invoke(name, ...parameters);
+      if (enhancers === undefined) requireNoEnhancers(method);
       const applied = enhancers ? findEnhancers(method, enhancers === 'all') : undefined;
-      const ignored = enhancers === undefined && hasEnhancers(method) ? [IGNORED_ENHANCERS] : [];
       return {
         ...(metadata as HandlerMetadata),
         options,
         name: `${type.name}.${name}`,
         target,
-        enhancerWarnings: applied ? enhancerWarnings(applied) : ignored,
+        enhancerWarnings: applied ? enhancerWarnings(applied) : [],
         call: applied ? enhancedCall(method, applied, call) : call,
         emit,
       };

@@ -83,7 +83,8 @@ export interface KafkaHandlerOptions<T extends string | AnyTopic = string | AnyT
   readonly targetBatchMs?: number;
   /**
    * `true` applies the guards, interceptors, pipes and filters of the method and its class. `'all'` also applies the
-   * global ones. Default: none are applied, because those that were written for HTTP would fail on every record.
+   * global ones, and `false` applies none. Without the option, the start fails if the handler has any of its own, or if
+   * the application has a global guard or pipe.
    */
   readonly enhancers?: boolean | 'all';
 }
