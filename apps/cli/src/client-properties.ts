@@ -112,7 +112,11 @@ export function clientOptions(properties: Properties, environment: NodeJS.Proces
 }
 
 export const producerOptions = (properties: Properties): ProducerOptions => optionsOf(PRODUCER, properties);
-export const consumerOptions = (properties: Properties): ConsumerOptions => optionsOf(CONSUMER, properties);
+
+/** Like Kafka's tools, the commands read all that is in the log, also the records of open and aborted transactions. */
+export function consumerOptions(properties: Properties): ConsumerOptions {
+  return { isolationLevel: 'read_uncommitted', ...optionsOf(CONSUMER, properties) };
+}
 
 /** With `-X enable.auto.commit=false`, `consume --group` commits no offsets. */
 export function isAutoCommitEnabled(properties: Properties): boolean {

@@ -69,8 +69,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       'auto.offset.reset': options.fromBeginning && 'earliest',
     });
     const settings: ConsumerOptions = {
-      // After a chosen start, a reader that retention overtakes continues with the oldest record.
-      autoOffsetReset: isBounded || range.start !== undefined ? 'earliest' : 'latest',
+      ...((isBounded || range.start !== undefined) && { autoOffsetReset: 'earliest' }),
       ...consumerOptions(properties),
     };
     const commits = settings.groupId !== undefined && isAutoCommitEnabled(properties);
@@ -80,7 +79,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
     const { start, end } = await resolveRange(client.admin(), partitions, range, settings);
     const open = settings.groupId === undefined || options.partition !== undefined ? assign : subscribe;
     const consumer = open(client, settings, partitions, start);
-    if (!quiet && !commits && range.start === undefined && settings.autoOffsetReset === 'latest') {
+    if (!quiet && !commits && range.start === undefined && (settings.autoOffsetReset ?? 'latest') === 'latest') {
       context.note('Waiting for new records. Add --from-beginning to read the existing ones.');
     }
 

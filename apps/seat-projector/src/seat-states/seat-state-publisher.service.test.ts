@@ -99,7 +99,7 @@ it('T11: a publisher that has lost its partitions cannot overwrite a newer state
   slowRead.resolve(stateAt(1));
 
   // Without the transaction, this record would be the last of its key.
-  await using uncommitted = client.consumer({ autoOffsetReset: 'earliest' });
+  await using uncommitted = client.consumer({ autoOffsetReset: 'earliest', isolationLevel: 'read_uncommitted' });
   uncommitted.assign([{ topic: seatStates.name, partition: 0 }]);
   for await (const { records } of uncommitted.batches()) {
     if (records.some(({ valueBytes }) => seatStates.value.decode(valueBytes)?.version === 1)) break;

@@ -22,7 +22,7 @@ export interface LoggedRecord {
 }
 
 export interface RecordsOptions {
-  /** `read_committed` omits aborted records, and stops at the first open transaction. Default `read_uncommitted`. */
+  /** `read_committed` omits aborted records, and stops at the first open transaction. Default `read_committed`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
 }
 
@@ -46,7 +46,7 @@ export function loggedRecords(
     return leader;
   })
     .sort((one, other) => one.index - other.index)
-    .flatMap(options.isolationLevel === 'read_committed' ? readCommitted : readPartition);
+    .flatMap(options.isolationLevel === 'read_uncommitted' ? readPartition : readCommitted);
 }
 
 function readCommitted(partition: Partition): LoggedRecord[] {

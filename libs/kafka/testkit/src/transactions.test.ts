@@ -60,7 +60,7 @@ describe('a transaction of the client', () => {
     const results = await cluster.waitFor(Promise.allSettled(['a', 'b', 'c'].map(run)));
     expect(results).toMatchObject([{ value: 'a' }, { reason: failure }, { value: 'c' }]);
     expect(await visible()).toEqual(['a', 'c', 'a', 'c']);
-    expect(cluster.records('out')).toHaveLength(6);
+    expect(cluster.records('out', { isolationLevel: 'read_uncommitted' })).toHaveLength(6);
     expect(producer.bufferedBytes).toBe(0);
   });
 

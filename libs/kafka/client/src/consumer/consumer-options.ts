@@ -4,7 +4,7 @@ import type { Assignor } from './assignors/assignor.ts';
 import { cooperativeStickyAssignor } from './assignors/cooperative-sticky.ts';
 import { rangeAssignor } from './assignors/range.ts';
 import { roundRobinAssignor } from './assignors/round-robin.ts';
-import type { AssignorName, ConsumerOptions } from './types.ts';
+import type { AssignorName, ConsumerOptions, OffsetReset } from './types.ts';
 
 type UntypedOptions = ConsumerOptions<string | AnyTopic>;
 
@@ -20,9 +20,9 @@ const DEFAULTS = {
   maxPollIntervalMs: 300_000,
   stallTimeoutMs: null,
   maxPollRecords: 500,
-  autoOffsetReset: 'latest',
+  autoOffsetReset: 'earliest',
   autoCommitIntervalMs: null,
-  isolationLevel: 'read_uncommitted',
+  isolationLevel: 'read_committed',
   checkCrcs: true,
   rackId: '',
   fetchMinBytes: 1,
@@ -40,6 +40,8 @@ export interface ConsumerSettings extends Omit<WithDefaults<UntypedOptions, type
   /** Whether all assignors are cooperative, so that members keep their partitions during a rebalance. */
   readonly cooperative: boolean;
   readonly readCommitted: boolean;
+  /** Replaces `autoOffsetReset` at the start of a consumer that has no group, or whose group has no offsets. */
+  readonly firstOffsetReset: OffsetReset;
   /** Whether a fetch may wait longer than `fetchMaxWaitMs`, because that delays no record. */
   readonly allowsLongPolls: boolean;
 }
@@ -88,6 +90,7 @@ export function consumerSettings(options: UntypedOptions): ConsumerSettings {
     assignors,
     cooperative: assignors.every((assignor) => assignor.cooperative),
     readCommitted: complete.isolationLevel === 'read_committed',
+    firstOffsetReset: options.autoOffsetReset ?? 'latest',
     allowsLongPolls: options.fetchMaxWaitMs === undefined && complete.fetchMinBytes <= 1,
   });
 }

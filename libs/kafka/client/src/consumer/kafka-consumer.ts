@@ -495,7 +495,7 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
       return;
     }
     this.#drop(old);
-    const reader = this.#newReader(old, this.#startingPoint(undefined));
+    const reader = this.#newReader(old, this.#startingPoint(undefined, this.#settings.autoOffsetReset));
     reader.isPaused = old.isPaused;
     this.#fetcher.add(reader);
   }
@@ -505,10 +505,10 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     return new PartitionReader(source, start, this.#settings.maxPartitionFetchBytes, this.#settings);
   }
 
-  #startingPoint(offset: number | 'earliest' | 'latest' | undefined): StartPosition {
+  #startingPoint(offset?: number | 'earliest' | 'latest', to = this.#settings.firstOffsetReset): StartPosition {
     if (offset === 'earliest' || offset === 'latest') return { type: 'reset', to: offset, isRequested: true };
     if (offset !== undefined) return offsetPosition(offset);
-    return this.#committer === null ? { type: 'reset', to: this.#settings.autoOffsetReset } : { type: 'committed' };
+    return this.#committer === null ? { type: 'reset', to } : { type: 'committed' };
   }
 
   #reader(partition: TopicPartition): PartitionReader {

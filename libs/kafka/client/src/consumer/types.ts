@@ -132,7 +132,10 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly maxPollRecords?: number;
   /**
    * Where to start if there is no committed offset or it is out of range. `none` fails the consumer instead. `latest`
-   * skips the records of a new partition that were written before the consumer found it. Default `latest`.
+   * skips the records of a new partition that were written before the consumer found it.
+   *
+   * By default, a consumer starts at the end if it has no group, or if its group has no committed offset at all. In
+   * every other case it continues with the oldest record, so that it skips none.
    *
    * A committed offset can come from a newer leader than the one that calls it out of range. The consumer then asks all
    * brokers for that leader first. It waits about `requestTimeoutMs` for a broker that does not respond.
@@ -143,7 +146,7 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
    * before partitions are revoked, and at `close()`. Default: no automatic commits.
    */
   readonly autoCommitIntervalMs?: number;
-  /** With `read_committed`, records of aborted and open transactions are not returned. Default `read_uncommitted`. */
+  /** With `read_committed`, records of aborted and open transactions are not returned. Default `read_committed`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
   /** Whether to verify the checksum of each batch. Default true. */
   readonly checkCrcs?: boolean;

@@ -33,8 +33,8 @@ describe('a fetch', () => {
   it('has the limits and the isolation level of its consumer', async () => {
     const limits = { fetchMinBytes: 2, fetchMaxWaitMs: 70, fetchMaxBytes: 9000, maxPartitionFetchBytes: 4000 };
     for (const [options, isolationLevel, maxBytes] of [
-      [{ isolationLevel: 'read_committed' }, 1, 9000],
-      [{ maxBufferedBytes: 5000 }, 0, 5000],
+      [{ isolationLevel: 'read_uncommitted' }, 0, 9000],
+      [{ maxBufferedBytes: 5000 }, 1, 5000],
     ] as const) {
       const { cluster, consumer, next } = await setUp({ ...limits, ...options });
       consumer.assign([T0]);
