@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { relative } from 'node:path';
-import { claimPort, printLog, supervise, type SupervisedProcess } from '@seatlog/local-stack';
+import { claimPort, printLog, secretFile, supervise, type SupervisedProcess } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
 import {
   type BrowserUrls,
@@ -155,6 +155,7 @@ function welcome(
 ): string {
   const { apps, bookingApiUrl, brokers, brokerHttpUrls, databaseUrl, redisUrl, operatorSecret, doorSecret } = endpoints;
   const { 'booking-api': shopUrl = bookingApiUrl, console: consoleUrl = apps['console'] } = browserUrls;
+  const external = externalServices();
   const brokerPorts = BROKER_PORTS.slice(0, brokerHttpUrls.length);
   const addresses = [
     ['API', `${shopUrl}/docs`],
@@ -169,8 +170,8 @@ function welcome(
     ['Payments', `${endpoints.paymentSimulatorUrl}/metrics  (simulated provider)`],
     ['Brokers', `${brokers}${portNote(brokerPorts, brokers)}`],
     ...brokerHttpUrls.map((url, index) => ['', `broker-${index + 1}: ${url}/state`]),
-    ['PostgreSQL', databaseUrl],
-    ['Redis', redisUrl],
+    ['PostgreSQL', printableUrl(databaseUrl, external.databaseUrl ? null : secretFile(dataDirectory, 'postgres'))],
+    ['Redis', printableUrl(redisUrl, external.redisUrl ? null : secretFile(dataDirectory, 'redis'))],
     ...(simulated.workPerSeatMs > 0 ? [['Simulated', `${simulated.workPerSeatMs} ms of work per seat`]] : []),
     ...(simulated.replicaDistanceMs > 0
       ? [['Simulated', `${simulated.replicaDistanceMs} ms between the brokers`]]
@@ -192,6 +193,15 @@ ${addresses.map(([name = '', address]) => `  ${name.padEnd(12)}${address}`).join
 In another terminal, \`npx seatlog audit\` audits the sale and \`npx seatlog logs -f\` follows the logs.
 Press Ctrl-C to stop.
 `;
+}
+
+/**
+ * Keeps a password out of the output. If it has a file, the URL has a command in its place, so that the URL still works
+ * when it is pasted into a shell.
+ */
+export function printableUrl(url: string, passwordFile: string | null): string {
+  const replacement = passwordFile === null ? '***' : `$(cat '${passwordFile.replaceAll("'", `'\\''`)}')`;
+  return url.replace(/^(\w+:\/\/[^:/]*:)[^/]*@/, (_, start: string) => `${start}${replacement}@`);
 }
 
 /** Explains why an address does not have its usual port. */

@@ -1,9 +1,10 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import type { RunningStack } from '@seatlog/ticketing-stack';
 import { describe, expect, it } from 'vitest';
-import { portNote } from './run-demo.ts';
+import { portNote, printableUrl } from './run-demo.ts';
 import { demoFolders, findRunningDemo, recordDemo } from './running-demo.ts';
 
 describe('the running demo', () => {
@@ -47,3 +48,15 @@ it('the welcome names ports that are in use', () => {
   expect(portNote([8080], 'http://127.0.0.1:23456')).toBe('  (port 8080 is in use)');
   expect(portNote([9092, 9093, 9094], '127.0.0.1:1,127.0.0.1:9093,127.0.0.1:2')).toContain('ports 9092, 9094 are');
 });
+
+it.each(['postgres://seatlog:the-password@127.0.0.1:5432/seatlog', 'redis://:the-password@127.0.0.1:6379'])(
+  'prints %s without its password, in a form that a shell completes',
+  (url) => {
+    const file = join(folderOfTest(), "Ann's $ecret");
+    writeFileSync(file, 'the-password');
+    expect(printableUrl(url, null)).toBe(url.replace('the-password', '***'));
+    const printed = printableUrl(url, file);
+    expect(printed).not.toContain('the-password');
+    expect(execFileSync('sh', ['-c', `URL=${printed} printenv URL`], { encoding: 'utf8' })).toBe(`${url}\n`);
+  },
+);

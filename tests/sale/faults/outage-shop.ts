@@ -71,7 +71,9 @@ export class OutageShop implements AsyncDisposable {
       mail: await relayTo(Number(new URL(mail.variables.SMTP_URL).port)),
     };
     const at = (part: Part): string => `127.0.0.1:${relays[part].port}`;
+    const storePassword = 'behind-the-relays';
     const stack = await SaleStack.start({
+      storePassword,
       ports: {
         postgres: relays.postgres.targetPort,
         redis: relays.redis.targetPort,
@@ -83,8 +85,8 @@ export class OutageShop implements AsyncDisposable {
       appEnvironment: {
         ...(settings === 'default' && DEFAULT_SETTINGS),
         ...mail.variables,
-        DATABASE_URL: `postgres://seatlog@${at('postgres')}/seatlog`,
-        REDIS_URL: `redis://${at('redis')}`,
+        DATABASE_URL: `postgres://seatlog:${storePassword}@${at('postgres')}/seatlog`,
+        REDIS_URL: `redis://:${storePassword}@${at('redis')}`,
         BROKERS: at('broker'),
         PAYMENT_SIMULATOR_URL: `http://${at('provider')}`,
         SMTP_URL: `smtp://${at('mail')}`,

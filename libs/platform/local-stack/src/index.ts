@@ -16,6 +16,7 @@ export { createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';
 export { isLock, lockHolder, tryLock, acquireLock, type FolderLock } from './folder-lock.ts';
 export { folderIdOf, isMarkedCopy, markFolder, refuseLinksOfCopy } from './folder-identity.ts';
+export { secretFile, storedSecret } from './stored-secret.ts';
 export { endOrphans, hasOwnProcesses, runningProcess } from './process-file.ts';
 export { endProcess } from './end-process.ts';
 export { announceRestart, overridesOf, type ProgramOverride, setOverrides } from './overrides.ts';

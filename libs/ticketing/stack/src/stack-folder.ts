@@ -4,9 +4,9 @@
  * `layout.json` marks a directory as ours, and has the version of its files. A directory that contains other files and
  * no marker, or has a newer version, is never changed.
  */
-import { randomBytes } from 'node:crypto';
 import {
   accessSync,
+  chmodSync,
   constants,
   existsSync,
   globSync,
@@ -33,6 +33,7 @@ import {
   markFolder,
   refuseLinksOfCopy,
   returnToOwner,
+  storedSecret,
   tryLock,
 } from '@seatlog/local-stack';
 
@@ -42,7 +43,6 @@ const LOCK = 'stack.lock';
 const SYSTEM_FILES = ['.DS_Store', 'lost+found'];
 const VERSION = 1;
 const ORDER_SEGMENTS = 'broker-*/reservation-events-*/*.log';
-const SECRET_BYTES = 32;
 
 export class StackFolder {
   readonly #dataDirectory: string;
@@ -129,6 +129,7 @@ export class StackFolder {
       );
     }
     markFolder(this.#dataDirectory);
+    closeToOthers(this.#dataDirectory);
   }
 
   /**
@@ -153,15 +154,17 @@ export class StackFolder {
     );
   }
 
-  /** Stored with the data, so that tokens and links stay valid after a restart. */
-  secret(name: 'token' | 'operator' | 'door'): string {
-    const file = join(this.#dataDirectory, `${name}-secret`);
-    const stored = readIfExists(file);
-    if (stored !== null) return stored;
-    const secret = randomBytes(SECRET_BYTES).toString('base64url');
-    writeFileSync(file, secret, { mode: 0o600 });
-    return secret;
+  secret(name: 'token' | 'operator' | 'door' | 'postgres' | 'redis'): string {
+    return storedSecret(this.#dataDirectory, name);
   }
+}
+
+/** Logs and the payment simulator's files can have the data of buyers too. Only the owner of a folder can close it. */
+function closeToOthers(folder: string): void {
+  const { uid, mode } = statSync(folder);
+  const user = process.getuid?.();
+  // Root runs PostgreSQL as another user, who can enter a private folder only on Linux.
+  if (user === 0 ? process.platform === 'linux' || uid !== 0 : user === uid) chmodSync(folder, mode & ~0o077);
 }
 
 function removeLinks(folder: string): void {

@@ -79,6 +79,8 @@ export interface StackOptions {
   /** Simulated waiting. `Stack.simulate` can change only the values that are given here, so pass 0 to prepare one. */
   readonly simulated?: Partial<Simulated>;
   readonly ports?: StackPorts;
+  /** For a caller that needs the URLs of PostgreSQL and Redis in advance. Default: each has a generated password. */
+  readonly storePassword?: string;
   /** Default: the addresses on which the services listen. */
   readonly browserUrls?: BrowserUrls;
   readonly external?: ExternalServices;

@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { acquireLock, processStartTime, query } from '@seatlog/local-stack';
+import { acquireLock, pingRedis, processStartTime, query } from '@seatlog/local-stack';
 import { externalPathOf, folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
 import { readRunningStack, writeStackFile } from './stack-file.ts';
 import { startStack } from './start-stack.ts';
@@ -253,6 +253,22 @@ describe('startStack', () => {
     const leftover = await startSleeper(dataDirectory);
     await expect(startStack(withSteps(dataDirectory, { migrate: abortStart }))).rejects.toThrow('aborted by the test');
     expect(leftover.isRunning).toBe(false);
+  });
+
+  it.each([false, true])('closes its folder and its stores to other users, with temporary=%s', async (temporary) => {
+    const dataDirectory = folderOfTest();
+    const withoutPassword = (url: string): string => Object.assign(new URL(url), { password: '' }).href;
+    const seed: StackSteps['seed'] = async ({ databaseUrl, redisUrl }) => {
+      await expect(query(withoutPassword(databaseUrl), 'SELECT 1')).rejects.toThrow('password');
+      await expect(pingRedis(withoutPassword(redisUrl))).rejects.toThrow('NOAUTH');
+      await Promise.all([query(databaseUrl, 'SELECT 1'), pingRedis(redisUrl)]);
+      await abortStart();
+    };
+    await expect(startStack({ ...withSteps(dataDirectory, { seed }), temporary })).rejects.toThrow(
+      'aborted by the test',
+    );
+    for (const name of ['.', 'postgres-secret', 'redis-secret'])
+      expect(statSync(join(dataDirectory, name)).mode & 0o077, name).toBe(0);
   });
 
   it('stops starting when the caller cancels', async () => {

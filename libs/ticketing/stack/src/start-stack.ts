@@ -176,8 +176,9 @@ class StackStarter {
     const { external, ports, durable = true, temporary = false, steps } = this.#options;
     let databaseUrl = external?.databaseUrl;
     if (databaseUrl === undefined) {
+      const password = this.#options.storePassword ?? this.#folder.secret('postgres');
       const server = await this.#step('PostgreSQL', () =>
-        startPostgres({ ...this.#child(ports?.postgres), durable, temporary }),
+        startPostgres({ ...this.#child(ports?.postgres), durable, temporary, password }),
       );
       this.#parts.add(server.process, STOP_RANK.store);
       databaseUrl = server.url;
@@ -191,7 +192,8 @@ class StackStarter {
     const { external, ports, durable = true } = this.#options;
     if (external?.redisUrl !== undefined) return external.redisUrl;
     const onProgress = (detail: string): void => this.#report({ step: 'Redis', state: 'started', detail });
-    const options = { ...this.#child(ports?.redis), durable, onProgress };
+    const password = this.#options.storePassword ?? this.#folder.secret('redis');
+    const options = { ...this.#child(ports?.redis), durable, password, onProgress };
     const server = await this.#step('Redis', () => startRedis(options));
     this.#parts.add(server.process, STOP_RANK.store);
     return server.url;

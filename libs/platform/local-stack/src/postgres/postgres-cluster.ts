@@ -19,9 +19,12 @@ import { commandLineOf, identityOf } from '../process-identity.ts';
 import { saveTemplate, templateOf } from './cluster-template.ts';
 import type { PostgresBinaries } from './postgres-binaries.ts';
 import { syncFile, syncFolder } from './sync-folder.ts';
-import { changeOwner, NOBODY, pathForUser, type UnprivilegedUser } from './unprivileged-user.ts';
+import { changeOwner, namedUser, pathForUser, type UnprivilegedUser } from './unprivileged-user.ts';
 
 const run = promisify(execFile);
+
+/** PostgreSQL logs this while child processes of a killed server are still running on the same directory. */
+export const ORPHANS_RUNNING = 'pre-existing shared memory block';
 
 const INITDB_ARGUMENTS = [
   '--auth=trust',
@@ -100,8 +103,7 @@ function moveIntoPlace(unfinished: string, cluster: string): void {
 
 async function initdb(options: PostgresClusterOptions, folder: string, args: readonly string[]): Promise<void> {
   const { binaries, cluster } = options;
-  // initdb needs a user with a name, and the owner of a folder that is mounted into a container may have none.
-  const user = options.user !== undefined && process.platform === 'linux' ? NOBODY : options.user;
+  const user = namedUser(options.user);
   if (user !== undefined) changeOwner(folder, user);
   const path = pathForUser(user, folder);
   try {

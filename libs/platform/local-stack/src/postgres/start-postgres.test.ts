@@ -99,6 +99,18 @@ describe('startPostgres', () => {
     expect(processStartTime(pid)).toBeUndefined();
   });
 
+  it('asks for its password, also in a cluster that had none or another one, and keeps the data', async () => {
+    const options = { dataDirectory: privateFolder(), durable: false, temporary: true };
+    await visit(options.dataDirectory);
+    for (const password of ['the-first-password', 'the-first-password', "the/second'password"]) {
+      await using server = await startPostgres({ ...options, password });
+      expect((await query(server.url, 'SELECT FROM visits')).rowCount).toBe(1);
+      const guess = Object.assign(new URL(server.url), { password: 'guessed' }).href;
+      await expect(query(guess, 'SELECT 1')).rejects.toMatchObject({ code: '28P01' });
+      expect(commandLineOf(server.process.pid) + server.process.logTail()).not.toContain(password);
+    }
+  });
+
   it('starts after the children of a killed server have ended', { tags: 'linux' }, async () => {
     const dataDirectory = folderOfTest();
     const killed = await startPostgres({ dataDirectory, durable: false });

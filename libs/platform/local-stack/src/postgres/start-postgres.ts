@@ -1,7 +1,6 @@
 /**
  * Starts a PostgreSQL server as a child process on 127.0.0.1, and resolves when it accepts connections. A server that
- * a killed process left running on the same directory is stopped first. For development only, because it accepts all
- * local connections without a password.
+ * a killed process left running on the same directory is stopped first.
  *
  * Nothing else may start on the same directory at the same time. A stack ensures this with a lock.
  */
@@ -12,16 +11,15 @@ import { portOrFree } from '../free-port.ts';
 import { type ChildServer, childServer, StackProcess } from '../managed-process.ts';
 import { endOrphans } from '../process-file.ts';
 import { until } from '../until.ts';
-import { clusterOf, endOrphanedServer, prepareCluster } from './postgres-cluster.ts';
+import { clusterOf, endOrphanedServer, ORPHANS_RUNNING, prepareCluster } from './postgres-cluster.ts';
 import { postgresBinaries } from './postgres-binaries.ts';
+import { requirePassword } from './require-password.ts';
 import { NOBODY, pathForUser, userForPostgres } from './unprivileged-user.ts';
 
 /** Includes recovery after a crash. */
 const POSTGRES_START_DEADLINE_MS = 60_000;
 const POSTGRES_USER = 'seatlog';
 const MAX_CONNECTIONS = 200;
-/** PostgreSQL logs this while child processes of a killed server are still running on the same directory. */
-const ORPHANS_RUNNING = 'pre-existing shared memory block';
 
 export interface PostgresOptions {
   /** The cluster is in `<dataDirectory>/postgres`, the log in `<dataDirectory>/logs`. */
@@ -33,6 +31,8 @@ export interface PostgresOptions {
   readonly temporary?: boolean;
   /** Database in `url`. It is created if it does not exist. Default `seatlog`. */
   readonly database?: string;
+  /** Replaces the password that the cluster has. Default: all local connections are accepted, which suits only tests. */
+  readonly password?: string;
   readonly signal?: AbortSignal;
 }
 
@@ -45,7 +45,7 @@ export interface PostgresServer extends ChildServer {
 }
 
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
-  const { database = 'seatlog', durable = true, temporary = false } = options;
+  const { database = 'seatlog', durable = true, temporary = false, password } = options;
   const dataDirectory = resolve(options.dataDirectory);
   mkdirSync(dataDirectory, { recursive: true });
   const user = userForPostgres(dataDirectory);
@@ -56,28 +56,32 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   await endOrphanedServer(cluster);
   await prepareCluster({ binaries, cluster, user, superuser: POSTGRES_USER, durable, temporary });
   const port = await portOrFree(options.port, 'PostgreSQL');
-  const adminUrl = `postgres://${POSTGRES_USER}@127.0.0.1:${port}/postgres`;
+  const login = password === undefined ? POSTGRES_USER : `${POSTGRES_USER}:${encodeURIComponent(password)}`;
+  const origin = `postgres://${login}@127.0.0.1:${port}`;
+  const adminUrl = `${origin}/postgres`;
+  const args = settings({
+    // The server ignores this. `endOrphanedServer` finds the path in its command line.
+    'seatlog.cluster': cluster,
+    port,
+    // Clients connect over TCP. A socket would need a short path that all users can access.
+    unix_socket_directories: '',
+    listen_addresses: '127.0.0.1',
+    max_connections: MAX_CONNECTIONS,
+    // Load tests read from it when an order was confirmed.
+    track_commit_timestamp: 'on',
+    timezone: 'UTC',
+    log_timezone: 'UTC',
+    ...(durable ? {} : { fsync: 'off', full_page_writes: 'off', synchronous_commit: 'off' }),
+  });
+  if (password !== undefined) {
+    const signal = options.signal ?? new AbortController().signal;
+    const server = { command: binaries.postgres, args, cluster, user };
+    args.push(...settings({ hba_file: await requirePassword({ ...server, role: POSTGRES_USER, password, signal }) }));
+  }
   const child = new StackProcess({
     name: 'postgres',
     command: binaries.postgres,
-    args: [
-      '-D',
-      pathForUser(user, cluster),
-      ...settings({
-        // The server ignores this. `endOrphanedServer` finds the path in its command line.
-        'seatlog.cluster': cluster,
-        port,
-        // Clients connect over TCP. A socket would need a short path that all users can access.
-        unix_socket_directories: '',
-        listen_addresses: '127.0.0.1',
-        max_connections: MAX_CONNECTIONS,
-        // Load tests read from it when an order was confirmed.
-        track_commit_timestamp: 'on',
-        timezone: 'UTC',
-        log_timezone: 'UTC',
-        ...(durable ? {} : { fsync: 'off', full_page_writes: 'off', synchronous_commit: 'off' }),
-      }),
-    ],
+    args: ['-D', pathForUser(user, cluster), ...args],
     environment: { PATH: process.env['PATH'], LC_ALL: 'C', TZ: 'UTC' },
     dataDirectory,
     workingDirectory: cluster,
@@ -95,10 +99,10 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     await child.stop();
     throw error;
   }
-  return childServer(child, { url: `postgres://${POSTGRES_USER}@127.0.0.1:${port}/${database}`, adminUrl, port });
+  return childServer(child, { url: `${origin}/${database}`, adminUrl, port });
 }
 
-function settings(values: Readonly<Record<string, string | number>>): readonly string[] {
+function settings(values: Readonly<Record<string, string | number>>): string[] {
   return Object.entries(values).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
 }
 

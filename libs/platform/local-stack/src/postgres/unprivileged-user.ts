@@ -23,6 +23,11 @@ export function userForPostgres(dataDirectory: string): UnprivilegedUser | undef
   return uid === 0 ? NOBODY : { ...NOBODY, uid };
 }
 
+/** initdb and the single-user mode need a user with a name. The owner of a folder that is mounted into a container may have none. */
+export function namedUser(user: UnprivilegedUser | undefined): UnprivilegedUser | undefined {
+  return user !== undefined && process.platform === 'linux' ? NOBODY : user;
+}
+
 /** Returns whether the user has access to `path` and all of its parent directories. */
 export function canReach(user: UnprivilegedUser, path: string): boolean {
   let folder = resolve(path);

@@ -1,8 +1,10 @@
+import { mkdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { processStartTime } from '../process-identity.ts';
+import { commandLineOf, processStartTime } from '../process-identity.ts';
 import { folderOfTest } from '../testing.ts';
-import { startRedis } from './start-redis.ts';
+import { pingRedis, startRedis } from './start-redis.ts';
 
 async function withClient<T>(url: string, action: (redis: Redis) => Promise<T>): Promise<T> {
   const redis = new Redis(url);
@@ -27,6 +29,16 @@ describe('startRedis', () => {
     const pid = server.process.pid;
     await server.stop();
     expect(processStartTime(pid)).toBeUndefined();
+  });
+
+  it('asks for its password, and hides it and its files from other users', async () => {
+    const dataDirectory = folderOfTest();
+    mkdirSync(join(dataDirectory, 'redis'), { mode: 0o755 });
+    await using server = await startRedis({ dataDirectory, password: 'of-the-owner' });
+    expect(await pingRedis(server.url)).toBe('PONG');
+    await expect(pingRedis(`redis://127.0.0.1:${server.port}`)).rejects.toThrow('NOAUTH');
+    expect(commandLineOf(server.process.pid) + server.process.logTail()).not.toContain('of-the-owner');
+    expect(statSync(join(dataDirectory, 'redis')).mode & 0o077).toBe(0);
   });
 
   it('keeps no data if durability is disabled, and has the requested number of databases', async () => {

@@ -3,7 +3,7 @@
  * keys (`noeviction`), because seat locks are not a cache. A server that a killed process left running on the same
  * directory is ended first.
  */
-import { mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Redis } from 'ioredis';
 import { portOrFree } from '../free-port.ts';
@@ -51,7 +51,12 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
   const program = await redisProgram(options.onProgress);
   const folder = join(dataDirectory, 'redis');
   mkdirSync(folder, { recursive: true });
+  // Redis creates its files with the usual umask.
+  chmodSync(folder, 0o700);
   await endOrphans(dataDirectory, 'redis');
+  // Other users can read a command line.
+  const passwordFile = join(folder, 'password.conf');
+  writeFileSync(passwordFile, `requirepass ${JSON.stringify(password)}\n`, { mode: 0o600 });
   const port = await portOrFree(options.port, 'Redis');
   const settings: Readonly<Record<string, string | number>> = {
     bind: host,
@@ -65,12 +70,11 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
     save: '',
     daemonize: 'no',
     'protected-mode': 'yes',
-    requirepass: password,
     ...options.settings,
     ...program.container?.settings,
   };
-  const url = `redis://${password === '' ? '' : `:${password}@`}${host}:${port}`;
-  const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  const url = `redis://${password === '' ? '' : `:${encodeURIComponent(password)}@`}${host}:${port}`;
+  const args = [passwordFile, ...Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)])];
   const child = new StackProcess({
     name: 'redis',
     ...(program.container?.server({ args, folder, port, network: options.network }) ?? {
