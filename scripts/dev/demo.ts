@@ -87,6 +87,10 @@ export class Demo implements AsyncDisposable {
   }
 
   /** Returns undefined while the demo starts. */
+  get operatorSecret(): string | undefined {
+    return this.#found?.endpoints.operatorSecret;
+  }
+
   urlOf(processName: string): string | undefined {
     const { apps, brokerHttpUrls } = this.#found?.endpoints ?? {};
     return apps?.[processName] ?? brokerHttpUrls?.[Number(/^broker-(\d+)$/.exec(processName)?.[1]) - 1];

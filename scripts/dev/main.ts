@@ -27,6 +27,10 @@ async function develop(options: DevOptions, stopSignal: AbortSignal): Promise<nu
   print(
     `Following your edits.${pages === null ? '' : ` The pages reload at ${Object.values(pages.variables).join(' and ')}.`}`,
   );
+  // A browser remembers the secret for each address, and a demo that was running already has printed another one.
+  const consoleUrl = pages?.variables['CONSOLE_URL'];
+  if (consoleUrl !== undefined && demo.urlOf('console') !== undefined)
+    print(`The console with its secret: ${consoleUrl}/control#secret=${demo.operatorSecret}`);
 
   const types = new TypeCheck(demo.appsToFollow, signal);
   types.request();

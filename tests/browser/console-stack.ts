@@ -13,6 +13,7 @@ export interface ConsoleStack {
   readonly stack: SaleStack;
   /** Origin of the console. */
   readonly url: string;
+  /** Opens the page with the operator's secret, unless the path has a fragment. */
   open(path: string, options?: BrowserContextOptions): Promise<Page>;
 }
 
@@ -47,7 +48,8 @@ export function useConsoleStack(options: Partial<TicketingOptions> = {}): Consol
       return stack.endpoints.apps['console'] ?? '';
     },
     open(path, pageOptions) {
-      return openPage(`${this.url}${path}`, pageOptions);
+      const fragment = path.includes('#') ? '' : `#secret=${stack.endpoints.operatorSecret}`;
+      return openPage(`${this.url}${path}${fragment}`, pageOptions);
     },
   };
 }

@@ -34,7 +34,10 @@ async function followWaitingOrders(page: Page) {
   await page.locator('[name=rate]').fill('10');
   await page.locator('[name=seconds]').fill('60');
   await click('Start a spike');
-  const phone = await openPage(page.url(), { viewport: { width: 390, height: 844 } });
+  const phone = await openPage(page.url(), {
+    viewport: { width: 390, height: 844 },
+    storageState: await page.context().storageState(),
+  });
   await expect.poll(() => phone.locator('[name=rate]').inputValue()).toBe('10');
   expect((await phone.getByRole('button', { name: 'Faults' }).boundingBox())!.y).toBeLessThan(844);
   await phone.close();
@@ -76,7 +79,11 @@ describe('the control room', { tags: 'chromium' }, () => {
     // A demo that starts later replaces this file, and the spikes must still know their own shop.
     writeFileSync(layoutDirectory('latest-demo'), join(data, 'another-demo'));
     const consoleUrl = endpoints.apps['console'];
-    const page = await openPage(endpoints.bookingApiUrl, { viewport: { width: 1440, height: 900 } });
+    const link = `${consoleUrl}/control#secret=${endpoints.operatorSecret}`;
+    const page = await openPage(link, { viewport: { width: 1440, height: 900 } });
+    // The links of the shop have no secret, so the browser must remember it.
+    await page.waitForURL(`${consoleUrl}/control`);
+    await page.goto(endpoints.bookingApiUrl);
     const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
     const read = async <T = ControlRoom>(path: string): Promise<T> => (await fetch(`${consoleUrl}/api/${path}`)).json();
     const result = page.getByRole('region', { name: 'Result' });

@@ -28,15 +28,18 @@ const logEnd = (page: Page, brokerId: number, offset: number) =>
     .waitFor();
 const watermark = (page: Page, offset: number) => page.getByText(`High watermark ${offset}`, { exact: true }).waitFor();
 
-const send = (url: string, body: object, init: { method?: string; headers?: Record<string, string> } = {}) =>
-  fetch(url, {
-    method: init.method ?? 'POST',
-    headers: { 'content-type': 'application/json', ...init.headers },
-    body: JSON.stringify(body),
-  });
-
 describe('inside the broker', { tags: 'chromium' }, () => {
   const system = useConsoleStack({ brokers: 3 });
+  const send = (url: string, body: object, init: { method?: string; headers?: Record<string, string> } = {}) =>
+    fetch(url, {
+      method: init.method ?? 'POST',
+      headers: {
+        'content-type': 'application/json',
+        authorization: `Bearer ${system.stack.endpoints.operatorSecret}`,
+        ...init.headers,
+      },
+      body: JSON.stringify(body),
+    });
   const produce = async (request: Partial<ProduceRequest>) =>
     (await send(`${system.url}/api/produce`, { topic, ...request })).json();
 
@@ -140,6 +143,23 @@ describe('inside the broker', { tags: 'chromium' }, () => {
     expect((await send(`${url}/api/topics/${topic}`, { 'min.insync.replicas': '2' }, { method: 'PATCH' })).status).toBe(
       404,
     );
+  });
+
+  it('says where the link with the secret is, and acts once it has been opened in another tab', async () => {
+    const page = await openPage(`${system.url}/topics/${topic}/0`);
+    const notice = page.getByText('To change anything here');
+    await notice.getByText('docker compose logs provision').waitFor();
+    const start = await highWatermarkOf(0);
+    const sendRecord = () => page.getByRole('button', { name: /^Send/ }).first().click();
+    await sendRecord();
+    await page.getByLabel('Operator secret').waitFor();
+    expect(await highWatermarkOf(0)).toBe(start);
+
+    const tab = await page.context().newPage();
+    await tab.goto(`${system.url}/sale#secret=${system.stack.endpoints.operatorSecret}`);
+    await notice.waitFor({ state: 'detached' });
+    await sendRecord();
+    await watermark(page, start + 1);
   });
 
   it('loads at most 130 kB for its first view', async () => {

@@ -3,6 +3,7 @@ import { deepStrictEqual, match, ok, rejects } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { parseEnv } from 'node:util';
 import type { ControlRoom } from '@seatlog/contracts';
 import { query, until } from '@seatlog/local-stack';
 import { EVENT, orderOf, placeOrder, send, untilStatus } from '../compatibility/releases/shop-requests.ts';
@@ -92,9 +93,11 @@ async function sellOnOwnServers(project: ComposeProject, folder: string): Promis
 
 async function useControlRoom(project: ComposeProject): Promise<void> {
   const url = `${project.urlOf('CONSOLE_PORT')}/api/control`;
+  const secretFile = await project.run(['exec', '-T', 'console', 'cat', '/var/lib/seatlog/secrets/operator.env']);
+  const authorization = `Bearer ${parseEnv(secretFile)['OPERATOR_SECRET']}`;
   const request = (method: string, path: string, body: object): Promise<boolean> =>
     until(`the control room accepts ${JSON.stringify(body)}`, async () => {
-      const headers = { 'content-type': 'application/json' };
+      const headers = { 'content-type': 'application/json', authorization };
       const response = await send(`${url}/${path}`, method, { headers, body: JSON.stringify(body) });
       ok(response.status === 200, JSON.stringify(response.body));
       return true;

@@ -17,7 +17,7 @@ export const configurationSchema = z.object({
   FEATURED_EVENTS: featuredEventsField,
   OPERATOR_SECRET: bearerSecretField
     .optional()
-    .describe('Secret for the routes that manage events, orders and mail, which are closed without it.'),
+    .describe('Secret for the routes that change the system or show orders and mail, which are closed without it.'),
   DOOR_SECRET: bearerSecretField
     .optional()
     .describe('The door secret of the booking API, for the link that operators pass on.'),

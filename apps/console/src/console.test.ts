@@ -24,7 +24,7 @@ import { testServices } from '@seatlog/test-services';
 import { createLogger } from '@seatlog/service';
 import { OperationsModule, Shutdown } from '@seatlog/service/nest';
 import type { HallSummary, SeatingPlan } from '@seatlog/contracts';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { AppModule } from './app.module.ts';
 import { ReservationLog } from './reservation-log.service.ts';
 import { findStuck } from './sale/find-stuck.ts';
@@ -108,6 +108,7 @@ async function openFixture() {
     MAP_URL: seatMap.url,
     CONSUMER_GROUP: GROUP,
     OPERATOR_SECRET,
+    SEATLOG_LAB: false,
     MAP_GROUP: 'seat-map',
     REFUND_GROUP: 'refund-notifier',
   };
@@ -119,6 +120,11 @@ async function openFixture() {
   });
   const module = await Test.createTestingModule({ imports: [operations, AppModule] }).compile();
   const app = module.createNestApplication<NestFastifyApplication>(new FastifyAdapter());
+  const routes: { method: string; url: string }[] = [];
+  app
+    .getHttpAdapter()
+    .getInstance()
+    .addHook('onRoute', ({ method, url }) => void routes.push({ method: String(method), url }));
   await app.useGlobalPipes(new StandardSchemaValidationPipe()).init();
   const get = async (url: string) => (await app.inject({ method: 'GET', url })).json<Record<string, unknown>>();
   const close = async () => {
@@ -129,7 +135,7 @@ async function openFixture() {
     await database.destroy();
     await services.stop();
   };
-  return { services, database, client, seatMap, app, get, [Symbol.asyncDispose]: close };
+  return { services, database, client, seatMap, app, routes, configuration, get, [Symbol.asyncDispose]: close };
 }
 
 const fixture = fixtureOfSuite(openFixture);
@@ -266,6 +272,23 @@ it.each([
 ])('W25: has no POST /api/%s outside lab mode', async (path) => {
   const response = await fixture.app.inject({ method: 'POST', url: `/api/${path}` });
   expect(response.json()).toMatchObject({ code: 'NOT_FOUND', detail: expect.stringContaining('SEATLOG_LAB=1') });
+});
+
+it('changes nothing but the ghost buyers without the operator secret, also in lab mode', async () => {
+  const { app, routes, configuration } = fixture;
+  configuration.SEATLOG_LAB = true;
+  onTestFinished(() => void (configuration.SEATLOG_LAB = false));
+  const statusOf = async (method: string, url: string, secret: string) => {
+    const headers = { authorization: `Bearer ${secret}` };
+    return (await app.inject({ method: method as 'POST', url: url.replaceAll(/:\w+|\*/g, 'a'), headers })).statusCode;
+  };
+  const open: string[] = [];
+  for (const { method, url } of routes.filter((route) => !['GET', 'HEAD'].includes(route.method))) {
+    if ((await statusOf(method, url, 'wrong')) !== 401) open.push(`${method} ${url}`);
+  }
+  expect(open).toEqual(['PUT /api/stage/crowd', 'PUT /api/stage/ghosts']);
+  // The request reaches the validation of its body.
+  expect(await statusOf('POST', '/api/produce', OPERATOR_SECRET)).toBe(400);
 });
 
 it('finds seats that were sold twice', async () => {

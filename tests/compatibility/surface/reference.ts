@@ -192,7 +192,7 @@ export function routesPage(): string {
     ...table(['route', 'purpose'], shopRoutes()),
     'The table omits the pages, and the internal routes of [the payment webhook](../../apps/booking-api/src/payments/webhooks.controller.ts),\n[the door](../../apps/booking-api/src/tickets/door.controller.ts), [the box office](../../apps/booking-api/src/box-office/box-office.controller.ts)\nand [the lab](../../apps/booking-api/src/lab/switches.controller.ts).',
     '## Console',
-    'Send the operator secret as `Authorization: Bearer <secret>`. With `PROTECT_CONSOLE`, every route needs it. Lab mode is\n`SEATLOG_LAB=true`, which the demo and Compose set.',
+    'Send the operator secret as `Authorization: Bearer <secret>`. With `PROTECT_CONSOLE`, every route needs it. Lab mode is\n`SEATLOG_LAB=true`, which the demo and Compose set. Its routes need the secret too, except for `GET` and for the\nghost buyers and their crowd.',
     ...table(head, controllerRoutes('console')),
     '`/api/lab/*` leads to [the routes of the lab](../../load-tests/server/lab-routes.ts), which `seatlog lab serve` also provides.',
     '## Seat projector and statistics',

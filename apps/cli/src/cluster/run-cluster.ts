@@ -15,9 +15,11 @@ import {
   markFolder,
   refuseLinksOfCopy,
   startCluster,
+  storedSecret,
   supervise,
   tryLock,
 } from '@seatlog/local-stack';
+import { linkWithSecret } from '@seatlog/service';
 import { upgradeOwnCluster } from '@seatlog/ticketing-stack';
 import type { KeyValue } from '../arguments.ts';
 import type { Context } from '../context.ts';
@@ -34,6 +36,11 @@ interface ClusterOptions {
   readonly console?: true;
   readonly config?: readonly KeyValue[];
   readonly seedTopic?: readonly NewTopic[];
+}
+
+interface RunningConsole extends AppServer {
+  /** Has the secret that the console's actions need. */
+  readonly link: string;
 }
 
 export async function runCluster(context: Context, options: ClusterOptions): Promise<void> {
@@ -64,20 +71,27 @@ export async function runCluster(context: Context, options: ClusterOptions): Pro
   const servers = console === undefined ? cluster.nodes : [...cluster.nodes, console];
   const processes = new Map(servers.map(({ name, process }) => [name, process]));
   supervise({ processes }, signal, context.note);
-  await printCluster(context, cluster, console?.url);
+  await printCluster(context, cluster, console);
   if (!signal.aborted) await once(signal, 'abort');
 }
 
-async function startConsole(cluster: LocalCluster, dataDirectory: string, signal: AbortSignal): Promise<AppServer> {
+async function startConsole(
+  cluster: LocalCluster,
+  dataDirectory: string,
+  signal: AbortSignal,
+): Promise<RunningConsole> {
+  const secret = storedSecret(dataDirectory, 'operator');
   const port = (await claimPort(CONSOLE_PORT)) ? CONSOLE_PORT : await freePort();
   const environment = {
     BROKERS: cluster.bootstrap,
     BROKER_HTTP_URLS: cluster.nodes.map(({ httpUrl }) => httpUrl).join(','),
     CONSOLE_URL: process.env['CONSOLE_URL'] || `http://127.0.0.1:${port}`,
+    OPERATOR_SECRET: secret,
     SEATLOG_CLUSTER_ONLY: 'true',
     SEATLOG_LAB: 'true',
   };
-  return startApp({ app: 'console', dataDirectory, environment, port, signal });
+  const server = await startApp({ app: 'console', dataDirectory, environment, port, signal });
+  return { ...server, link: linkWithSecret(`${environment.CONSOLE_URL.replace(/\/$/, '')}/cluster`, secret) };
 }
 
 function lockFolder(folder: string): Disposable {
@@ -102,7 +116,7 @@ function prepareFolder(folder: string, brokers: number, isFresh: boolean): void 
 function printCluster(
   context: Context,
   { bootstrap, nodes }: LocalCluster,
-  consoleUrl: string | undefined,
+  console: RunningConsole | undefined,
 ): Promise<void> {
   const brokers = nodes.map(({ nodeId, address, httpUrl, process: { pid, logFile } }) => ({
     nodeId,
@@ -111,7 +125,7 @@ function printCluster(
     pid,
     logFile,
   }));
-  return context.result('up', { bootstrap, brokers, ...(consoleUrl && { consoleUrl }) }, [
+  return context.result('up', { bootstrap, brokers, ...(console && { consoleUrl: console.url }) }, [
     ...table(
       { BROKER: 7, ADDRESS: 16, PID: 8, METRICS: 31, LOG: 0 },
       brokers.map(({ nodeId, address, pid, httpUrl, logFile }) => [
@@ -123,7 +137,7 @@ function printCluster(
       ]),
     ),
     '',
-    ...(consoleUrl === undefined ? [] : [`Console: ${consoleUrl}`, '']),
+    ...(console === undefined ? [] : [`Console: ${console.link}`, '']),
     'The cluster is ready. A killed broker restarts; `kill -STOP <pid>` keeps it down. Try in another terminal:',
     '',
     `  export BROKERS=${bootstrap}`,

@@ -1,5 +1,5 @@
 /**
- * Restricts which web pages can use the API, because most routes need no secret: the console listens on loopback, and
+ * Restricts which web pages can use the API, because most routes that read need no secret: the console listens on loopback, and
  * any page in the operator's browser can send requests there.
  *
  * - The `Host` header must name this console. Otherwise a page could point a name of its own to 127.0.0.1, and read the

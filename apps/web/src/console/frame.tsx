@@ -1,6 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { useLocation } from 'preact-iso/router';
 import { AuditStrip } from './back-office/audit-strip.tsx';
+import { WhereTheLinkIs } from '../page/secret-form.tsx';
+import { secret } from '../page/secret.ts';
 import mark from '../theme/mark.svg';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';
 import { capabilities, refusal } from './capabilities.ts';
@@ -58,6 +60,11 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
         </div>
       </header>
       <main class="wrap">
+        {capabilities.value?.mode === 'lab' && secret.value === null && (
+          <p class={`message ${styles['notice']}`}>
+            To change anything here, first open the console's link with the secret. <WhereTheLinkIs />
+          </p>
+        )}
         {pages.length > 1 && (
           <nav class={styles['pages']} aria-label="Pages of this section">
             {pages.map((page) => (

@@ -1,19 +1,35 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { secretIn } from './secret-link.ts';
 import { secret } from './secret.ts';
 import styles from './secret-form.module.css';
+
+/** Says where the links with the secrets are. */
+export function WhereTheLinkIs() {
+  return (
+    <>
+      It is in the terminal in which Seatlog was started. With Compose, <code>docker compose logs provision</code> says
+      where it is.
+    </>
+  );
+}
 
 /** Asks for the secret after the server has refused a request. `variable` is its name on the server. */
 export function SecretForm({ label, variable }: { readonly label: string; readonly variable: string }) {
   const [text, setText] = useState('');
   const [isSaved, setSaved] = useState(false);
+  const [refused] = useState(secret.peek());
+  const form = useRef<HTMLFormElement>(null);
+  // It can appear far from the button that was pressed.
+  useEffect(() => {
+    form.current?.scrollIntoView({ block: 'nearest' });
+  }, []);
   const save = (event: Event) => {
     event.preventDefault();
     secret.value = secretIn(text) ?? secret.peek();
     setSaved(true);
   };
   return (
-    <form class={`message ${styles['form']}`} onSubmit={save}>
+    <form class={`message ${styles['form']}`} onSubmit={save} ref={form}>
       <label for="secret">{label}</label>
       <div>
         <input
@@ -29,8 +45,11 @@ export function SecretForm({ label, variable }: { readonly label: string; readon
         </button>
       </div>
       <p role="status">
-        {isSaved && <b>Repeat your last step. If this form stays, the secret is wrong. </b>}
-        Paste the link that the demo or Compose has printed, or the value of {variable}. This browser remembers it.
+        {(isSaved || secret.value !== refused) && (
+          <b>Repeat your last step. If this form stays, the secret is wrong. </b>
+        )}
+        Open or paste the link with the secret. <WhereTheLinkIs /> You can also paste the value of {variable}. This
+        browser remembers it.
       </p>
     </form>
   );

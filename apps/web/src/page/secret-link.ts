@@ -20,6 +20,10 @@ export function rememberSecret(storageKey: string): void {
   secret.value = browserStorage.getItem(storageKey);
   readLink();
   addEventListener('hashchange', readLink);
+  // The link may be opened in another tab, while this one waits for the secret.
+  addEventListener('storage', ({ key, newValue }) => {
+    if (key === storageKey && newValue !== null) secret.value = newValue;
+  });
   effect(() => {
     if (secret.value !== null) browserStorage.setItem(storageKey, secret.value);
   });
