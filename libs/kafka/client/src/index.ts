@@ -97,4 +97,3 @@ export { securityFromEnvironment, securityFromProperties } from './security/secu
 export type { OAuthToken, SaslOptions, ScramMechanismName, SecurityOptions } from './security/types.ts';
 export { nodeConnector, type TlsOptions } from './node-ports.ts';
 export type { Cancel, Clock, Connector, Link, LinkEvents, Ports, Random, Timers, Turns } from './ports.ts';
-export type { ConsumedRound, GroupMember, RecordsDeleted, TopicToCreate } from './deprecated.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createClient } from './client.ts';
+import { withDefaults } from './options.ts';
 import { createHarness } from './testing/harness.ts';
 
 describe('options', () => {
@@ -98,6 +99,14 @@ describe('options', () => {
     expect(clientWith({ ca: '/etc/ca.pem' })).toThrow(refused('ssl is invalid: ca is not in PEM format'));
     expect(clientWith({ key: '/etc/key.pem' })).toThrow(refused('ssl is invalid'));
     expect(() => createHarness({ ssl: true })).toThrow(refused('cannot be combined with ports.connector'));
+  });
+
+  it('rounds durations and sizes up, and accepts Infinity', () => {
+    const defaults = { lingerMs: 0, batchSize: 1, retries: 0 };
+    const rounded = withDefaults('producer', { lingerMs: 0.2, batchSize: Infinity, retries: 2 }, defaults);
+    expect(rounded).toEqual({ lingerMs: 1, batchSize: 2 ** 31 - 1, retries: 2 });
+    for (const wrong of [{ lingerMs: -0.2 }, { retries: 1.5 }])
+      expect(() => withDefaults('producer', { ...defaults, ...wrong }, defaults)).toThrow(/is -?\d\.\d/);
   });
 
   it('rejects numbers and names that are out of range', () => {

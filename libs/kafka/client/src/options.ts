@@ -2,7 +2,6 @@
  * Validates the option objects of the public API. TypeScript does not detect unknown names in JavaScript and in spread
  * objects, and an option that is ignored can cost data.
  */
-import { wholeNumberOf } from './deprecated.ts';
 import { KafkaClientError } from './errors.ts';
 import type { TimeLimit } from './time-limit.ts';
 import type { Ports } from './ports.ts';
@@ -17,6 +16,8 @@ const HINTS: Readonly<Record<string, string>> = {
 };
 /** Names that share fewer consecutive letters are not similar. */
 const MIN_COMMON_LETTERS = 3;
+/** The longest delay of a timer, and the largest value of an int32 field. */
+const MAX_INT32 = 2 ** 31 - 1;
 
 export function invalidOption(owner: string, message: string, hint: string): KafkaClientError {
   return new KafkaClientError('INVALID_CONFIGURATION', `${owner}: ${message}`, { retriable: false, hint });
@@ -57,6 +58,12 @@ export function withDefaults<Options extends object, const OptionDefaults extend
     return [name, given];
   });
   return Object.fromEntries(complete);
+}
+
+/** Rounds a duration or a size up, such as `sessionTimeoutMs / 3` or `Infinity`. Returns other values unchanged. */
+function wholeNumberOf(option: string, value: unknown): unknown {
+  if (typeof value !== 'number' || !(value > 0) || !/(Ms|Bytes|Size|Memory)$/.test(option)) return value;
+  return value === Infinity ? MAX_INT32 : Math.ceil(value);
 }
 
 /** Returns the time limit of an administrative call. `names` are its options other than `signal` and `timeoutMs`. */

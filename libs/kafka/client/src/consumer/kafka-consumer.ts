@@ -1,7 +1,6 @@
 /** Connects group membership, fetching and the consuming loop, which run independently of each other. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { WARN_AFTER_MS } from '../cluster/warnings.ts';
-import { ConsumerAliases } from '../deprecated.ts';
 import { KafkaClientError } from '../errors.ts';
 import type { AnyTopic } from '../topics/topic.ts';
 import { rejectUnknownOptions } from '../options.ts';
@@ -51,7 +50,7 @@ import type {
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000;
 
-export class KafkaConsumer extends ConsumerAliases implements Consumer {
+export class KafkaConsumer implements Consumer {
   readonly timers: Timers;
   readonly #cluster: Cluster;
   readonly #settings: ConsumerSettings;
@@ -79,7 +78,6 @@ export class KafkaConsumer extends ConsumerAliases implements Consumer {
     purpose: string,
     onClosed: (consumer: KafkaConsumer) => void,
   ) {
-    super();
     this.#onClosed = onClosed;
     this.#cluster = cluster;
     this.#settings = settings;

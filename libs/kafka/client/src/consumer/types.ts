@@ -1,4 +1,3 @@
-import type { ConcurrencyLimit, DeprecatedConsumerMethods } from '../deprecated.ts';
 import type { KafkaClientError } from '../errors.ts';
 import type { AnyTopic, KeyOutput, TopicName, ValueOutput } from '../topics/topic.ts';
 
@@ -247,12 +246,12 @@ export interface RunOptions<T extends string | AnyTopic = string> {
    * Maximum number of records of a batch that are processed concurrently. Records with the same key are processed in
    * order. Default 1.
    */
-  readonly concurrency?: number | ConcurrencyLimit;
+  readonly concurrency?: number;
   /** Finishes the running calls of the handler, commits, and closes the consumer. */
   readonly signal?: AbortSignal;
 }
 
-export interface Consumer<T extends string | AnyTopic = string> extends AsyncDisposable, DeprecatedConsumerMethods<T> {
+export interface Consumer<T extends string | AnyTopic = string> extends AsyncDisposable {
   /**
    * Returns an iterator over batches. Each batch has records of one partition, in order. Requesting the next batch
    * marks the previous one as processed.

@@ -6,7 +6,6 @@ import { isCalledBy, runAsCallback } from '../consumer/caller-context.ts';
 import { invalidArgument } from '../consumer/consumer-errors.ts';
 import { ErrorCode, errorByCode } from '@seatlog/kafka-protocol';
 import type { TopicMetadata } from '../cluster/metadata-cache.ts';
-import { ProducerAliases } from '../deprecated.ts';
 import { asClientError, KafkaClientError } from '../errors.ts';
 import { rejectUnknownOptions } from '../options.ts';
 import type { AnyTopic } from '../topics/topic.ts';
@@ -40,7 +39,7 @@ const NO_OPTIONS: SendOptions = {};
 /** Marks the calls that a transaction makes. */
 const IN_TRANSACTION: SendOptions = {};
 
-export class KafkaProducer extends ProducerAliases implements Producer {
+export class KafkaProducer implements Producer {
   readonly #cluster: Cluster;
   readonly #settings: ProducerSettings;
   readonly #purpose: string;
@@ -72,7 +71,6 @@ export class KafkaProducer extends ProducerAliases implements Producer {
     purpose: string,
     onClosed: (producer: KafkaProducer) => void,
   ) {
-    super();
     this.#onClosed = onClosed;
     this.#cluster = cluster;
     this.#settings = settings;

@@ -1,5 +1,4 @@
 import type { Consumer, TopicPartitionOffset } from '../consumer/types.ts';
-import type { DeprecatedProducerMethods } from '../deprecated.ts';
 import type { KafkaClientError } from '../errors.ts';
 import type { AnyTopic, KeyInput, RawInput, ValueInput } from '../topics/topic.ts';
 
@@ -174,7 +173,7 @@ export interface SendOptions {
  */
 export type DeliveryCallback = (error: KafkaClientError | null, partition: number, offset: number) => void;
 
-export interface Producer extends AsyncDisposable, DeprecatedProducerMethods {
+export interface Producer extends AsyncDisposable {
   /**
    * Sends a record. Resolves when it is acknowledged according to `acks`. Rejects with a `KafkaClientError` whose
    * `outcome` says whether the record may have been written.

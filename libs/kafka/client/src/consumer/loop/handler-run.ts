@@ -2,7 +2,6 @@
  * Calls a handler for each record. Records with the same key are processed in order, others concurrently up to a limit.
  * Commits the lowest offset below which all records are processed, so that a crash repeats records but never skips any.
  */
-import { concurrencyOf } from '../../deprecated.ts';
 import { murmur2 } from '../../producer/murmur2.ts';
 import { rejectUnknownOptions } from '../../options.ts';
 import type { Ports } from '../../ports.ts';
@@ -23,7 +22,7 @@ export async function runHandler(
 ): Promise<void> {
   rejectUnknownOptions('run', options, ['handler', 'concurrency', 'signal']);
   const { signal } = options;
-  const concurrency = concurrencyOf(options);
+  const concurrency = options.concurrency ?? 1;
   if (!Number.isInteger(concurrency) || concurrency < 1) {
     throw invalidArgument(`concurrency is ${JSON.stringify(options.concurrency)}`, 'use an integer of at least 1');
   }
