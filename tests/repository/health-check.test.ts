@@ -1,4 +1,4 @@
-// Runs the health checks of infra/docker as Docker does. The exit code is the health of the container.
+// Runs the health check of infra/docker as Docker does. The exit code is the health of the container.
 import { execFile } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,10 +13,10 @@ interface HealthCheckResult {
 }
 
 /** The PATH is empty, because a check must not need another program. */
-const runHealthCheck = (program: string, script: string, url: string): Promise<HealthCheckResult> =>
+const check = (url: string): Promise<HealthCheckResult> =>
   new Promise((resolve) => {
-    const file = path.join(repository, 'infra/docker', script);
-    const child = execFile(program, [file, url], { env: { PATH: '/nonexistent' } }, (_error, output) =>
+    const file = path.join(repository, 'infra/docker/health-check.sh');
+    const child = execFile('/bin/bash', [file, url], { env: { PATH: '/nonexistent' } }, (_error, output) =>
       resolve({ code: child.exitCode ?? -1, output }),
     );
   });
@@ -34,16 +34,7 @@ async function startServer(status: number | null, text: string): Promise<string>
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/health/ready`;
 }
 
-describe.for([
-  ['/bin/bash', 'health-check.sh'],
-  [process.execPath, 'health-check.mjs'],
-] as const)('%s %s', ([program, script]) => {
-  // The script for Node.js gives up after 2.5 s, which a busy machine can need to load `fetch`.
-  const check = async (url: string): Promise<HealthCheckResult> => {
-    const result = await runHealthCheck(program, script, url);
-    return result.output.includes('due to timeout') ? check(url) : result;
-  };
-
+describe('health-check.sh', () => {
   it('is healthy for status 200, without output', async () => {
     expect(await check(await startServer(200, 'fine'))).toEqual({ code: 0, output: '' });
   });

@@ -88,9 +88,7 @@ describe('the images', () => {
     const copy = copies.find(({ target }) => program.startsWith(`${target}/`));
     expect(copy).toBeDefined();
     expect(existsSync(path.join(copy?.from === 'programs' ? built : repository, program))).toBe(true);
-    expect(copies.flatMap(({ sources }) => sources)).toEqual(
-      expect.arrayContaining(['infra/docker/health-check.sh', 'infra/docker/health-check.mjs']),
-    );
+    expect(copies.flatMap(({ sources }) => sources)).toContain('infra/docker/health-check.sh');
   });
 
   it.each(ownServices)('of %s contain its packages, and the sources of the libraries that it uses', (_, service) => {

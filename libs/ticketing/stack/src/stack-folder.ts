@@ -13,7 +13,6 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   rmSync,
   statSync,
   unlinkSync,
@@ -29,7 +28,6 @@ import {
   hasRunPostgres,
   isLock,
   LocalStackError,
-  lockHolder,
   markFolder,
   refuseLinksOfCopy,
   returnToOwner,
@@ -83,9 +81,7 @@ export class StackFolder {
         hint: 'Use a new or an empty folder for the data.',
       });
     }
-    // Release 0.1.0 has its lock beside the directory. Its processes must not be taken for orphans.
-    const holder = lockHolder(`${dataDirectory}.lock`) ?? lockHolder(`${realpathSync(dataDirectory)}.lock`);
-    const lock = holder === null ? tryLock(join(dataDirectory, LOCK)) : { holder };
+    const lock = tryLock(join(dataDirectory, LOCK));
     if (isLock(lock)) return new StackFolder(dataDirectory, lock);
     throw new LocalStackError(
       'FOLDER_IN_USE',

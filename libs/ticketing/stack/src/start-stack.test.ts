@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { acquireLock, pingRedis, processStartTime, query } from '@seatlog/local-stack';
+import { pingRedis, processStartTime, query } from '@seatlog/local-stack';
 import { externalPathOf, folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
 import { readRunningStack, writeStackFile } from './stack-file.ts';
 import { startStack } from './start-stack.ts';
@@ -120,14 +120,6 @@ describe('startStack', () => {
       throw new Error('the original is unchanged');
     };
     await expect(startStack(withSteps(original, { seed }))).rejects.toThrow('the original is unchanged');
-  });
-
-  it('respects the lock that release 0.1.0 keeps beside the folder', async () => {
-    const dataDirectory = join(folderOfTest(), 'stack');
-    const lock = await acquireLock(`${dataDirectory}.lock`, 0, 'the folder');
-    await expect(startStack(withSteps(dataDirectory, {}))).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });
-    expect(readdirSync(dataDirectory)).toEqual([]);
-    lock.release();
   });
 
   it.each([false, true])('does not change the folder of a newer release (fresh: %s)', async (fresh) => {
