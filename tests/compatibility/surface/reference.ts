@@ -13,7 +13,7 @@ import {
 import { brokerRoutes, controllerRoutes, shopRoutes } from './routes.ts';
 import { direct, ofClient } from './variables.ts';
 
-export const UPDATE_REFERENCE = 'UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference';
+export const UPDATE_REFERENCE = 'npm run reference';
 
 /** Variables that are read without a schema. */
 const OF_TOOLS: Readonly<Record<string, string>> = {
@@ -69,8 +69,8 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [[head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(cell).join(' | ')} |`).join('\n')];
 }
 
-export const page = (title: string, parts: readonly string[], update = UPDATE_REFERENCE): string =>
-  `${[`# ${title}`, `<!-- Generated from the code. Update with ${update} -->`, ...parts].join('\n\n')}\n`;
+export const page = (title: string, parts: readonly string[]): string =>
+  `${[`# ${title}`, `<!-- Generated from the code. Update with ${UPDATE_REFERENCE} -->`, ...parts].join('\n\n')}\n`;
 
 export async function commandsPage(): Promise<string> {
   const program = await commandTree();
@@ -116,7 +116,7 @@ function parameters(command: CommandTree): string[] {
 }
 
 export function variablesPage(): string {
-  const undescribed = direct([]).filter((name) => !INTERNAL.test(name) && !(name in OF_TOOLS));
+  const undescribed = direct().filter((name) => !INTERNAL.test(name) && !(name in OF_TOOLS));
   if (undescribed.length > 0) throw new Error(`Describe ${undescribed.join(', ')} in ${import.meta.filename}`);
   return page('Environment variables', [
     'Values follow the [rules of the command line](../cluster.md#the-command-line). Durations are in milliseconds unless they\nhave a unit. A service exits with 78 if a value is invalid.',

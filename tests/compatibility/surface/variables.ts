@@ -27,7 +27,7 @@ export function ofClient(): string[] {
 }
 
 /** Variables that are read without a schema. */
-export function direct(_known: readonly string[]): string[] {
+export function direct(): string[] {
   const accesses = sources.flatMap(({ text }) => text.match(/env(ironment)?\['[A-Z0-9_]+'\]/g) ?? []);
   return accesses.map((access) => access.split("'")[1] ?? '').filter((name) => !FOREIGN.test(name));
 }
