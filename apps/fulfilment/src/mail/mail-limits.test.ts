@@ -11,8 +11,8 @@ const tickets = [
 /** `counted` names the limits that were checked. A limit of the type `reached` refuses. */
 function countsWith(reached?: string, address: string | null = 'ip') {
   const counted: string[] = [];
-  const count = async (_id: string, limits: { type: string; id: string; maxMails: number; isCounted: boolean }[]) => {
-    counted.push(limits.map(({ id, maxMails, isCounted }) => `${id} ${isCounted ? maxMails : 'uncounted'}`).join(', '));
+  const count = async (_id: string, limits: { type: string; id: string; maxMails: number }[]) => {
+    counted.push(limits.map(({ id, maxMails }) => `${id} ${maxMails}`).join(', '));
     return limits.find(({ type }) => type === reached) ?? null;
   };
   return { counted, counts: { count, readAddress: async () => address } as never };
@@ -26,7 +26,7 @@ const send = (counts: never, request: object, order = {}, limits = {}) =>
   );
 
 it.each<[object, object, object, string[]]>([
-  [{ kind: 'confirmation' }, {}, {}, ['anna@ex.org 20, ip uncounted']],
+  [{ kind: 'confirmation' }, {}, {}, []],
   [{ kind: 'confirmation' }, { tickets: tickets.slice(0, 1) }, {}, [BOTH]],
   [{ kind: 'confirmation' }, { paymentReference: 'guest' }, {}, []],
   [{ kind: 'confirmation', byOperator: true }, {}, {}, []],
@@ -43,7 +43,7 @@ it.each<[object, object, object, string[]]>([
 });
 
 it('E16: names the limit that is reached, and has none for an unknown client', async () => {
-  const request = { kind: 'confirmation' };
+  const request = { kind: 'cancellation', seatIds: ['a'] };
   expect(await send(countsWith('recipient').counts, request)).toMatch(/20 mails.*PER_RECIPIENT/);
   expect(await send(countsWith('address').counts, request)).toMatch(/100 mails.*PER_ADDRESS/);
   expect(await send(countsWith('address', null).counts, request)).toBeNull();

@@ -6,7 +6,7 @@ import type { MailConfiguration } from './configuration.ts';
 
 export type MailLimits = Pick<MailConfiguration, 'MAX_MAILS_PER_RECIPIENT' | 'MAX_MAILS_PER_ADDRESS'>;
 
-/** Far below the limit of a recipient, so that a stranger cannot use that up and block the tickets of a new order. */
+/** Far below the limit of a recipient, so that a stranger cannot use that up and block the tickets of a free order. */
 const MAX_LINK_REQUESTS = 3;
 const ORGANISER_REASONS: readonly unknown[] = ['OPERATOR', 'EVENT_CANCELLED', 'REFUNDED_AT_PROVIDER'];
 
@@ -17,15 +17,13 @@ export async function countMail(
   { messageId, request }: DueMail,
   order: TicketOrder,
 ): Promise<string | null> {
-  if (!isCausedByBuyer(request, order)) return null;
+  // The tickets of a paid order are always mailed. Its price keeps a visitor from ordering any number of them.
+  const isPaid = request.kind === 'confirmation' && order.tickets.some(({ amount }) => amount > 0);
+  if (isPaid || !isCausedByBuyer(request, order)) return null;
   // The client that has asked for links was counted with its request.
   const address = request.kind === 'links' ? null : await counts.readAddress(order.orderId);
-  // Many paying buyers can share the address of a mobile network.
-  const isPaid = request.kind === 'confirmation' && order.tickets.some(({ amount }) => amount > 0);
-  const all: MailLimit[] = [
-    { type: 'recipient', id: mailboxOf(order.email ?? ''), maxMails: MAX_MAILS_PER_RECIPIENT, isCounted: true },
-  ];
-  if (address !== null) all.push({ type: 'address', id: address, maxMails: MAX_MAILS_PER_ADDRESS, isCounted: !isPaid });
+  const all: MailLimit[] = [{ type: 'recipient', id: mailboxOf(order.email ?? ''), maxMails: MAX_MAILS_PER_RECIPIENT }];
+  if (address !== null) all.push({ type: 'address', id: address, maxMails: MAX_MAILS_PER_ADDRESS });
   const limits = all.filter(({ maxMails }) => maxMails > 0);
   const reached = limits.length === 0 ? null : await counts.count(messageId, limits, Date.now());
   if (reached === null) return null;
@@ -43,11 +41,11 @@ export async function countLinkRequest(
   now: number,
 ): Promise<boolean> {
   const limits: MailLimit[] = [
-    { type: 'recipient', id: `links of ${email.toLowerCase()}`, maxMails: MAX_LINK_REQUESTS, isCounted: true },
+    { type: 'recipient', id: `links of ${email.toLowerCase()}`, maxMails: MAX_LINK_REQUESTS },
   ];
   // Apart from the mails about orders, because a request costs nothing and many buyers can share an address.
   if (address !== null && MAX_MAILS_PER_ADDRESS > 0)
-    limits.push({ type: 'address', id: `links of ${address}`, maxMails: MAX_MAILS_PER_ADDRESS, isCounted: true });
+    limits.push({ type: 'address', id: `links of ${address}`, maxMails: MAX_MAILS_PER_ADDRESS });
   return (await counts.count(requestId, limits, now)) === null;
 }
 

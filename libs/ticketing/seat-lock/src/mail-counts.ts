@@ -11,8 +11,6 @@ export interface MailLimit {
   readonly type: 'recipient' | 'address';
   readonly id: string;
   readonly maxMails: number;
-  /** If false, the mail must be within the limit, but does not add to it. */
-  readonly isCounted: boolean;
 }
 
 /** Counts the mails of the last 24 hours by recipient and by client address. Every error is a `SeatLockError`. */
@@ -35,7 +33,7 @@ export class MailCounts {
   /** Returns the first limit that is reached, and counts nothing then. Idempotent for a `messageId`. */
   async count(messageId: string, limits: readonly MailLimit[], now: number): Promise<MailLimit | null> {
     const keys = limits.map(({ type, id }) => `seatlog:{#mails}:${type}:${requestFingerprint([id])}`);
-    const values = limits.flatMap(({ maxMails, isCounted }) => [maxMails, Number(isCounted)]);
+    const values = limits.map(({ maxMails }) => maxMails);
     const reached = await runScript(this.#redis, 'count-mail', keys, [messageId, now, WINDOW_MS, ...values]);
     return limits[Number(reached) - 1] ?? null;
   }

@@ -1,6 +1,6 @@
 -- Counts a mail against all limits or none. A mail that was counted passes again, so that its retries cost nothing.
 -- KEYS  for each limit, a sorted set of the mails by their time
--- ARGV  messageId, now, window, then for each limit: its maximum, and 1 if this mail adds to it
+-- ARGV  messageId, now, window, then the maximum of each limit
 -- Returns the index of a limit that is reached, or 0.
 local id, now, window = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
 for _, key in ipairs(KEYS) do
@@ -14,14 +14,12 @@ for _, key in ipairs(KEYS) do
   end
 end
 for i, key in ipairs(KEYS) do
-  if redis.call('ZCARD', key) >= tonumber(ARGV[2 + 2 * i]) then
+  if redis.call('ZCARD', key) >= tonumber(ARGV[3 + i]) then
     return i
   end
 end
-for i, key in ipairs(KEYS) do
-  if ARGV[3 + 2 * i] == '1' then
-    redis.call('ZADD', key, ARGV[2], id)
-    redis.call('PEXPIRE', key, window)
-  end
+for _, key in ipairs(KEYS) do
+  redis.call('ZADD', key, ARGV[2], id)
+  redis.call('PEXPIRE', key, window)
 end
 return 0
