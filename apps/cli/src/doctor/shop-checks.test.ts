@@ -9,6 +9,7 @@ import { testRedis } from '@seatlog/test-services';
 import { SMTPServer } from 'smtp-server';
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
+import { checkShop } from './shop-checks.ts';
 
 async function startMailServer(resources: AsyncDisposableStack): Promise<number> {
   const server = new SMTPServer({
@@ -38,7 +39,7 @@ it('E14: doctor prints the checks of a public shop, and tries the stores, the pr
     DATABASE_URL: stored.url,
     REDIS_URL: redisUrl,
     PAYMENT_SIMULATOR_URL: simulator.url,
-    SMTP_URL: `smtp://shop:right@127.0.0.1:${port}`,
+    SMTP_URL: `smtp://shop:right@127.0.0.1:${port}?requireTLS=false`,
     MAIL_FROM: 'tickets@example.org',
   };
   const doctor = (variables = {}) => run('doctor', { env: { ...shop, ...variables } });
@@ -58,7 +59,7 @@ it('E14: doctor prints the checks of a public shop, and tries the stores, the pr
     PROTECT_CONSOLE: 'no',
     REDIS_URL: '',
     PAYMENT_SIMULATOR_SECRET: 'sk_test_other',
-    SMTP_URL: `smtp://shop:hunter2@127.0.0.1:${port}`,
+    SMTP_URL: `smtp://shop:hunter2@127.0.0.1:${port}?requireTLS=false`,
   };
   const bad = await doctor(wrong);
   expect(bad.code).toBe(1);
@@ -74,6 +75,14 @@ it('E14: doctor prints the checks of a public shop, and tries the stores, the pr
   ]);
   const withoutSwitch = await doctor({ ...wrong, PUBLIC_SHOP: '' });
   expect([withoutSwitch.code, withoutSwitch.stdout]).toEqual([0, expect.stringContaining('! event gala')]);
+});
+
+it('E14: doctor connects as fulfilment does, so it sends no password in plain text', async () => {
+  await using resources = new AsyncDisposableStack();
+  const SMTP_URL = `smtp://shop:right@127.0.0.1:${await startMailServer(resources)}`;
+  expect(await checkShop({ PUBLIC_SHOP: 'true', SMTP_URL, MAIL_FROM: 'tickets@example.org' })).toContainEqual(
+    expect.objectContaining({ status: 'failed', message: expect.stringMatching(/^the mail server .*STARTTLS/) }),
+  );
 });
 
 it("the checks know all of the demo's events", () => {

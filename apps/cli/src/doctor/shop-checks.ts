@@ -13,7 +13,7 @@ import { paymentFields, tryProvider } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';
 import { connectRedis } from '@seatlog/seat-lock';
 import { clientFields, field, readConfiguration, redisFields } from '@seatlog/service';
-import { createTransport } from 'nodemailer';
+import { SmtpClient } from '@seatlog/service/smtp';
 import { z } from 'zod';
 import type { Finding } from './cluster-checks.ts';
 import type { Terminal } from '../context.ts';
@@ -50,14 +50,13 @@ type Settings = Readonly<z.infer<typeof schema>>;
 /** The calls to other companies' servers. Each rejects unless the server accepts the shop's key or password. */
 export interface OutsideCalls {
   readonly tryProvider: typeof tryProvider;
-  readonly tryMailServer: (url: string) => Promise<unknown>;
+  readonly tryMailServer: (url: string, from: string) => Promise<unknown>;
 }
 
-const MAIL_TIMEOUTS = { connectionTimeout: TIMEOUT_MS, greetingTimeout: TIMEOUT_MS, socketTimeout: TIMEOUT_MS };
 const REAL_CALLS: OutsideCalls = {
   tryProvider,
   // This sends no mail, so it cannot tell whether the server accepts MAIL_FROM.
-  tryMailServer: (url) => createTransport({ url, ...MAIL_TIMEOUTS }).verify(),
+  tryMailServer: (url, from) => new SmtpClient(url, from).verify(),
 };
 
 /**
@@ -188,10 +187,10 @@ async function checkPayments(settings: Settings, calls: OutsideCalls): Promise<F
 /** Connects and logs in, but sends nothing. */
 async function checkMail({ SMTP_URL: url, MAIL_FROM }: Settings, calls: OutsideCalls): Promise<Finding[]> {
   if (url === undefined) return [warning('SMTP_URL is not set, so buyers get no mail', 'set SMTP_URL and MAIL_FROM')];
+  const hint =
+    'check the host, port, user and password in SMTP_URL; port 465 usually needs smtps://, and a password needs TLS';
   return [
-    await attempt('the mail server', 'check the host, port, user and password in SMTP_URL', () =>
-      calls.tryMailServer(url),
-    ),
+    await attempt('the mail server', hint, () => calls.tryMailServer(url, MAIL_FROM ?? '')),
     ...(MAIL_FROM === undefined ? [failed('MAIL_FROM is not set', 'set a sender that the mail server allows')] : []),
   ];
 }

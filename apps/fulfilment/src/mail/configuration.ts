@@ -24,7 +24,7 @@ export const mailFields = {
     .url('smtp', 'smtps')
     .optional()
     .describe(
-      'Mail server, such as smtps://user:password@host, without which all mails stay in the mailbox of the console.',
+      'Mail server, such as smtps://user:password@host, without which mails stay in the mailbox of the console, or wait in a public shop.',
     ),
   MAIL_FROM: field
     .key()
@@ -34,14 +34,18 @@ export const mailFields = {
   MAX_MAILS_PER_RECIPIENT: field
     .integer({ min: 0, max: 100_000 })
     .default(20)
-    .describe('Maximum number of mails that buyers can cause for one recipient in 24 hours, or 0 for no limit.'),
+    .describe(
+      'Maximum number of mails that buyers can cause for one recipient in 24 hours, besides the tickets of paid orders, or 0 for no limit.',
+    ),
   MAX_MAILS_PER_ADDRESS: field
     .integer({ min: 0, max: 100_000 })
     .default(100)
     .describe(
       'Maximum number of mails about free and cancelled orders that a client address can cause in 24 hours, or 0 for no limit.',
     ),
-  PUBLIC_SHOP: field.boolean.default(false).describe('Refuses to start without limits on mails.'),
+  PUBLIC_SHOP: field.boolean
+    .default(false)
+    .describe('Refuses to start without limits on mails, and lets mails wait until SMTP_URL is set.'),
 };
 
 export const mailSchema = z

@@ -2,6 +2,7 @@
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { BackgroundLoop, createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
+import { SmtpClient } from '@seatlog/service/smtp';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LinkRequestsService } from './link-requests.service.ts';
 import { MailDeliveryService } from './mail-delivery.service.ts';
@@ -37,8 +38,8 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   }));
   const all = [...due];
   const mails = {
-    claim: vi.fn(async (limit: number | 'probe') => ({
-      due: due.splice(0, limit === 'probe' ? 1 : limit),
+    claim: vi.fn(async (limit: number) => ({
+      due: due.splice(0, limit),
       postponed: 0,
     })),
     readBackgrounds: async (orderIds: string[]) => orderIds.map(() => ({ mails: all.slice(0, 1), payment: null })),
@@ -181,23 +182,37 @@ it('sends the next mail as soon as one has ended', async () => {
   expect(outcomes()).toHaveLength(11);
 });
 
-it.each([5, 240, 7200])(
-  'F74: tests a server that fails for %i s with single mails, and then sends all',
+it.each([5, 240, 1200])(
+  'F74: makes five attempts a second in an outage of %i s, and then sends all',
   async (seconds) => {
     const { run, send, mails, due, outcomes } = deliveryOf(Array.from({ length: 100 }, () => LINKS));
     const all = new Map(due.map((mail) => [mail.messageId, mail]));
     mails.saveOutcomes.mockImplementation((saved: { messageId: string; delayMs?: number }[]) => {
       for (const { messageId, delayMs } of saved) if (delayMs) setTimeout(() => due.push(all.get(messageId)!), delayMs);
     });
-    send.mockImplementation(async (_, { attempts }) => outcomeOfFailure(OUTAGE, attempts, false));
+    send.mockRestore();
+    using smtp = vi.spyOn(SmtpClient.prototype, 'send').mockRejectedValue(OUTAGE);
     await run(1000 * seconds);
-    // Ten were in flight, and the first pauses are shorter.
-    expect(send.mock.calls.length).toBeLessThanOrEqual(10 + 5 + seconds / 10);
-    send.mockResolvedValue(SENT);
+    expect(smtp.mock.calls.length).toBeLessThanOrEqual(5 * (seconds + 1));
+    smtp.mockResolvedValue();
     await pass(12_000);
     expect(outcomes().filter(({ status }) => status === 'SENT')).toHaveLength(100);
   },
 );
+
+it('E14: a public shop without a mail server leaves the mails of real events due, and says why', async () => {
+  const { run, send, due, readOrders, outcomes } = deliveryOf([LINKS], { PUBLIC_SHOP: true });
+  const [mail] = due;
+  send.mockRestore();
+  await run(10);
+  readOrders.mockResolvedValue([{ ...order, event: { ...event, test: true } }]);
+  due.push(mail!);
+  await pass(2000);
+  expect(outcomes()).toMatchObject([
+    { status: 'DUE', error: 'SMTP_URL is not set', isOutage: true },
+    { status: 'KEPT' },
+  ]);
+});
 
 it('E10: new mails that seem to meet an outage do not make the next new one wait', async () => {
   const { run, send, due, outcomes } = deliveryOf(Array.from({ length: 30 }, () => LINKS));

@@ -23,14 +23,14 @@ import { RestoreWatch } from '@seatlog/recovery';
 import { GiveWayPolicy } from '@seatlog/service/give-way';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import type { MailMessage } from '@seatlog/contracts';
-import { backoffMs, errorMessage, retry, systemSleep } from '@seatlog/runtime';
+import { errorMessage, retry, systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, Counter, type Logger, Progress, Registry, type Round, toReason } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import type { MailConfiguration } from './configuration.ts';
 import type { Order, Shop } from './content.ts';
 import { countMail, type MailLimits } from './mail-limits.ts';
 import { MailRedis } from './mail-redis.service.ts';
-import { CONNECTIONS, delayAfter, MailServer, MAX_OUTAGE_DELAY_MS } from './mail-server.ts';
+import { delayAfter, MailServer, SENDERS } from './mail-server.ts';
 import { writeMessage } from './messages.ts';
 import { isEnding } from './news.ts';
 
@@ -40,8 +40,8 @@ const QUICK_POLLS = { intervalMs: 100, count: 10 };
 /** After it, the mail of a crashed process is sent again. A slower attempt renews its lease. */
 const LEASE_MS = 30_000;
 const RENEWAL_MS = 10_000;
-/** The next mails are written while the connections are busy. */
-const IN_FLIGHT_WITH_SERVER = 2 * CONNECTIONS;
+/** The next mails are written while the senders are busy. */
+const IN_FLIGHT_WITH_SERVER = 2 * SENDERS;
 /** Mails for the mailbox wait for no server, so more of them can share a statement. */
 const MAX_IN_FLIGHT = 50;
 /** How long a stop waits for the responses of the mail server, and in all. A shutdown has ten seconds. */
@@ -72,8 +72,6 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     return outcomes;
   });
   #quickPolls = 0;
-  /** During an outage of the mail server, one mail at a time tests it. Its first response lets all others follow. */
-  #outage: { probes: number; nextProbeAt: number } | null = null;
 
   constructor(
     private readonly mails: MailRepository,
@@ -91,7 +89,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     const { SHOP_URL: url = '', TOKEN_SECRET: tokenSecret = '', SMTP_URL, MAIL_FROM = '' } = configuration;
     this.#shop = { url, tokenSecret };
     this.#limits = configuration;
-    this.#server = SMTP_URL === undefined ? null : new MailServer(SMTP_URL, MAIL_FROM);
+    // The mailbox is final, and the buyers of a public shop must get their mails once it has a server.
+    this.#server = SMTP_URL === undefined && !configuration.PUBLIC_SHOP ? null : new MailServer(SMTP_URL, MAIL_FROM);
     this.#attempts = new Counter({
       name: 'seatlog_mail_attempts_total',
       help: 'Attempts to send a mail, by outcome: sent, kept (in the mailbox), skipped, due (again later) or failed.',
@@ -137,15 +136,10 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
 
   async #startDeliveries(round: Round): Promise<number> {
     const free = (this.#server === null ? MAX_IN_FLIGHT : IN_FLIGHT_WITH_SERVER) - this.#deliveries.size;
-    const outage = this.#outage;
-    if (free === 0 || performance.now() < (outage?.nextProbeAt ?? 0) || !(await this.#maySend(round))) return 0;
+    if (free === 0 || !(await this.#maySend(round))) return 0;
     return this.#claims.run(async (limit) => {
       const ownIds = [...this.#deliveries.keys()];
-      const { due, postponed } = await this.mails.claim(outage ? 'probe' : Math.min(limit, free), LEASE_MS, ownIds);
-      // New mails follow each other without a pause, because the failure may only be that of some recipients.
-      if (outage !== null && due.some(({ attempts }) => attempts > 1)) {
-        outage.nextProbeAt = performance.now() + backoffMs(outage.probes++, POLL_INTERVAL_MS, MAX_OUTAGE_DELAY_MS);
-      }
+      const { due, postponed } = await this.mails.claim(Math.min(limit, free), LEASE_MS, ownIds);
       if (postponed > 0) this.#quickPolls = QUICK_POLLS.count;
       for (const mail of due) {
         const delivery = this.#deliver(mail).finally(() => {
@@ -213,8 +207,6 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
       this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot deliver mail, retrying after its lease');
       outcome = { status: 'DUE', error: errorMessage(error), delayMs: LEASE_MS };
     }
-    // This mail has not tested the server, so the next one may.
-    if (this.#outage !== null && ['KEPT', 'SKIPPED'].includes(outcome.status)) this.#outage.nextProbeAt = 0;
     if (outcome.status === 'DUE') this.#progress.fail(outcome.error, outcome.delayMs);
     else this.#progress.finish();
   }
@@ -260,7 +252,6 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     const refusal = await countMail(await this.redis.mailCounts(), this.#limits, mail, order);
     if (refusal !== null) return { status: 'FAILED', error: refusal };
     const outcome = await server.send(message, mail);
-    this.#outage = 'isOutage' in outcome ? (this.#outage ?? { probes: 0, nextProbeAt: 0 }) : null;
     if (outcome.status !== 'SENT') return outcome;
     await Promise.all([sent.add(messageId), schedule !== null && sent.saveSchedule(orderId, schedule)]).catch(
       (error: unknown) =>

@@ -2,22 +2,23 @@ import dns from 'node:dns';
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
+import { freePort, issueCertificate } from '@seatlog/local-stack';
+import { peerTimers } from '@seatlog/runtime';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { delayAfter, MailServer, outcomeOfFailure } from './mail-server.ts';
 
-/** Long enough for a server that responds, also on a busy machine. */
-const SHORT_LIMIT = 'greetingTimeout=4000';
+const certificate = await issueCertificate('localhost');
 const mailTo = (name: string) => ({ to: `${name}@example.org`, text: 'Tickets', attachments: [] }) as never;
 
-async function connect(handlers: SMTPServerOptions, query = 'greetingTimeout=600000') {
+async function connect(handlers: SMTPServerOptions, query = '', login = '') {
   const options = { disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 1 };
-  const smtp = new SMTPServer({ ...options, ...handlers }).on('error', () => {});
+  const smtp = new SMTPServer({ ...certificate, ...options, ...handlers }).on('error', () => {});
   const socket = smtp.listen(0, '127.0.0.1');
   await once(socket, 'listening');
   onTestFinished(() => new Promise<void>((resolve) => smtp.close(resolve)));
   const { port } = socket.address() as AddressInfo;
-  const server = new MailServer(`smtp://127.0.0.1:${port}?${query}`, 'shop@example.org', 1);
+  const server = new MailServer(`smtp://${login}127.0.0.1:${port}?greetingTimeout=600000${query}`, 'shop@example.org');
   onTestFinished(() => server.close(0));
   const send = async (name: string): Promise<string> => {
     return (await server.send(mailTo(name), { messageId: name, attempts: 1 } as never)).status;
@@ -33,8 +34,7 @@ const refusal = (command: string, response: string) => ({
 
 it.each([
   ['MAIL FROM', '550 no'],
-  ['RCPT TO', '421 closing'],
-  ['DATA', '451 4.3.0 Error: queue file write error'],
+  ['CONN', '421 4.7.0 Too many connections'],
   ['RCPT TO', '530 5.7.0 Must issue a STARTTLS command first'],
   ['RCPT TO', '553 5.7.1 <tickets@example.org>: Sender address rejected: not owned by user shop'],
   ['RCPT TO', '450 4.1.8 Domain not found'],
@@ -73,6 +73,9 @@ it.each([
   [refusal('DATA', '500 no'), 1, true],
   [refusal('RCPT TO', '452 full'), 99, false],
   [refusal('RCPT TO', '452 full'), 100, true],
+  [refusal('RCPT TO', '451 4.3.0 Temporary lookup failure'), 100, true],
+  [refusal('RCPT TO', '421 4.4.5 Try this domain later'), 100, true],
+  [refusal('DATA', '451 4.3.0 The filter has failed'), 100, true],
   [refusal('RCPT TO', '550 no sender.a@a.auth.example'), 1, true],
 ])('E10: gives up a postponed mail after a day, and none in an outage: %j, attempt %i', (error, attempts, expected) => {
   expect(outcomeOfFailure(error, attempts, false).status).toBe(expected ? 'FAILED' : 'DUE');
@@ -82,41 +85,79 @@ it('E10: does not repeat a text quickly that the server may have delivered', () 
   expect(outcomeOfFailure(new Error('reset'), 1000, true)).toEqual({ status: 'DUE', error: 'reset', delayMs: 900_000 });
 });
 
-it('E10: names the cause if all addresses of the host fail', () => {
-  expect(outcomeOfFailure(new AggregateError([new Error('refused')]), 1, false)).toMatchObject({ error: 'refused' });
+/** Gives every name the addresses 127.0.0.2 and 127.0.0.1. The response takes some time, as on a real network. */
+function resolveToTwoAddresses() {
+  const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
+  const resolve = (_name: string, _options: object, done: (error: null, all: object[]) => void) =>
+    setTimeout(done, 20, null, addresses);
+  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as never);
+  onTestFinished(() => lookup.mockRestore());
+}
+
+const sendTo = (url: string) =>
+  new MailServer(url, 'shop@example.org').send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+
+it.runIf(process.platform === 'linux')('E10: names the cause if all addresses of the host fail', async () => {
+  const port = await freePort();
+  resolveToTwoAddresses();
+  expect(await sendTo(`smtp://localhost:${port}`)).toMatchObject({ error: expect.stringContaining('ECONNREFUSED') });
 });
 
 // Only Linux has a second loopback address.
-it.runIf(process.platform === 'linux')('E10: tries the next address of a host if one does not respond', async () => {
-  const { smtp } = await connect({ onData: (stream, _session, done) => void stream.resume().on('end', done) });
-  const { port } = smtp.server.address() as AddressInfo;
-  // A listener that accepts nothing drops further connections when its queue is full.
-  const listener = new Worker(
-    `require('node:net').createServer().listen({ host: '127.0.0.2', port: ${port}, backlog: 1 }, () => {
+it.runIf(process.platform === 'linux').each(['smtp', 'smtps'])(
+  'E10: tries the next address of a host if one refuses or is silent, with %s://',
+  async (scheme) => {
+    const { smtp } = await connect({ secure: scheme === 'smtps' });
+    const { port } = smtp.server.address() as AddressInfo;
+    const url = `${scheme}://localhost:${port}?tls.rejectUnauthorized=false`;
+    resolveToTwoAddresses();
+    expect(await sendTo(url)).toEqual({ status: 'SENT' });
+    // A listener that accepts nothing drops further connections when its queue is full.
+    const listener = new Worker(
+      `require('node:net').createServer().listen({ host: '127.0.0.2', port: ${port}, backlog: 1 }, () => {
       require('node:worker_threads').parentPort.postMessage('listening');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     })`,
-    { eval: true },
-  );
-  await once(listener, 'message');
-  const queued = [1, 2].map(() => createConnection(port, '127.0.0.2'));
-  await Promise.all(queued.map((socket) => once(socket, 'connect')));
-  const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
-  const resolve = (_name: string, _options: object, done: (error: null, all: object[]) => void) =>
-    done(null, addresses);
-  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as never);
-  // Several, because Nodemailer would shuffle the addresses.
-  const servers = Array.from({ length: 16 }, () => new MailServer(`smtp://localhost:${port}`, 'shop@example.org'));
-  onTestFinished(async () => {
-    for (const server of servers) server.close(0);
-    lookup.mockRestore();
-    for (const socket of queued) socket.destroy();
-    await listener.terminate();
-  });
-  const message = { to: 'anna@example.org', text: 'Tickets', attachments: [] };
-  const outcomes = servers.map((server) => server.send(message as never, { messageId: 'anna', attempts: 1 } as never));
-  expect(await Promise.all(outcomes)).toEqual(servers.map(() => ({ status: 'SENT' })));
-  expect(lookup).toHaveBeenCalled();
+      { eval: true },
+    );
+    await once(listener, 'message');
+    const queued = [1, 2].map(() => createConnection(port, '127.0.0.2'));
+    await Promise.all(queued.map((socket) => once(socket, 'connect')));
+    onTestFinished(async () => {
+      for (const socket of queued) socket.destroy();
+      await listener.terminate();
+    });
+    // Several, because Nodemailer would shuffle the addresses.
+    const outcomes = await Promise.all(Array.from({ length: 16 }, () => sendTo(url)));
+    expect(outcomes).toEqual(outcomes.map(() => ({ status: 'SENT' })));
+  },
+);
+
+it.each([
+  ['offers STARTTLS', [], '&tls.rejectUnauthorized=false', 'SENT', [true]],
+  ['has a certificate that nobody vouches for', [], '', 'DUE', []],
+  ['lacks STARTTLS', ['STARTTLS'], '', 'DUE', []],
+  ['lacks STARTTLS, and the URL allows that', ['STARTTLS'], '&requireTLS=false', 'SENT', [false]],
+])('E14: protects the password if the server %s', async (_, disabledCommands, query, status, expected) => {
+  const encrypted: boolean[] = [];
+  const onAuth: SMTPServerOptions['onAuth'] = (_login, { secure }, done) =>
+    done(null, { user: encrypted.push(secure) });
+  const { send } = await connect({ disabledCommands, allowInsecureAuth: true, onAuth }, query, 'shop:secret@');
+  expect([await send('anna'), encrypted]).toEqual([status, expected]);
+});
+
+it.each([
+  ['onConnect', { delayMs: 10_000, isOutage: true }],
+  ['onRcptTo', { delayMs: 900_000 }],
+])('E10: silence is an outage only before the login: %s', async (step, expected) => {
+  using schedule = vi.spyOn(peerTimers, 'schedule');
+  const { server } = await connect({ [step]: () => schedule.mock.lastCall?.[1]() });
+  const outcome = await server.send(mailTo('anna'), { messageId: 'anna', attempts: 50 } as never);
+  expect(outcome).toEqual({ status: 'DUE', error: expect.stringContaining('within 600000 ms'), ...expected });
+});
+
+it('E10: fails a mail without a valid recipient', () => {
+  expect(outcomeOfFailure({ code: 'EENVELOPE' }, 1, true).status).toBe('FAILED');
 });
 
 it('E10: doubles the delay up to 15 minutes', () => {
@@ -145,61 +186,34 @@ it.each([
   },
 );
 
-it.each([1, 10])(
-  'E10: sends %i mails once over new connections, after the open ones have gone silent',
-  async (count) => {
-    const used: string[] = [];
-    let silent: readonly string[] = [];
-    const { send } = await connect(
-      {
-        onMailFrom: (_address, { id }, done) => (silent.includes(id) ? undefined : done()),
-        onData: (stream, { id }, done) => void stream.resume().on('end', () => done(null, `mail ${used.push(id)}`)),
-      },
-      SHORT_LIMIT,
-    );
-    const sendMany = (length: number) => Promise.all(Array.from({ length }, (_, index) => send(`fan${index}`)));
-    await sendMany(5);
-    silent = used.splice(0);
-    expect(await sendMany(count)).toEqual(Array(count).fill('SENT'));
-    expect(used).toHaveLength(count);
-  },
-);
-
-it.each([1, 2])('E10, F74: tries a second connection, and then reports an outage, if %i are silent', async (silent) => {
-  let connections = 0;
-  const onConnect: SMTPServerOptions['onConnect'] = (_session, done) => (++connections > silent ? done() : undefined);
-  const { server } = await connect({ onConnect }, SHORT_LIMIT);
-  expect(await server.send(mailTo('anna'), { messageId: 'anna', attempts: 50 } as never)).toEqual(
-    silent === 1
-      ? { status: 'SENT' }
-      : { status: 'DUE', error: expect.stringContaining('greetingTimeout'), delayMs: 10_000, isOutage: true },
-  );
-  expect(connections).toBe(2);
-});
-
 it.each([
   ['', 5],
   ['&maxConnections=2', 2],
   ['&maxConnections=20', 5],
-  ['&rateLimit=14', 5],
-])('E10: waits for a server that is slow after the text, with no further connection: %j', async (query, limit) => {
+  ['&pool=true', 5],
+])('E10: limits its connections: %j', async (query, limit) => {
   const texts: (() => void)[] = [];
-  let connections = 0;
-  const { send } = await connect(
-    {
-      onConnect: (_session, done) => done(void connections++),
-      onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)),
-    },
-    SHORT_LIMIT + query,
+  const { smtp, send } = await connect(
+    { onData: (stream, _session, done) => void stream.resume().on('end', () => texts.push(done)) },
+    query,
   );
   const outcomes = Array.from({ length: 2 * limit }, (_, index) => send(`fan${index}`));
-  await expect.poll(() => texts).toHaveLength(limit);
-  // When this mail has failed, the short limit has passed for the others too.
-  expect(await (await connect({ onConnect: () => {} }, SHORT_LIMIT)).send('clock')).toBe('DUE');
-  for (const respond of texts.splice(0)) respond();
-  await expect.poll(() => texts).toHaveLength(limit);
-  for (const respond of texts) respond();
-  expect([await Promise.all(outcomes), connections]).toEqual([outcomes.map(() => 'SENT'), limit]);
+  for (let round = 0; round < 2; round++) {
+    await expect.poll(() => [texts.length, smtp.connections.size], { timeout: 60_000 }).toEqual([limit, limit]);
+    for (const respond of texts.splice(0)) respond();
+  }
+  expect(await Promise.all(outcomes)).toEqual(outcomes.map(() => 'SENT'));
+});
+
+it.each([false, true])('E10: keeps to a server that allows one connection, with TLS: %s', async (secure) => {
+  const { smtp } = await connect({ secure, maxClients: 1 });
+  const { port } = smtp.server.address() as AddressInfo;
+  const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&tls.rejectUnauthorized=false`;
+  const server = new MailServer(url, 'shop@example.org');
+  const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+  expect(await Promise.all(Array.from({ length: 10 }, send))).toEqual(
+    Array.from({ length: 10 }, () => ({ status: 'SENT' })),
+  );
 });
 
 it('E10: speaks plain SMTP on port 465 if the scheme says so', async () => {

@@ -1,22 +1,14 @@
-import { connect, type Socket } from 'node:net';
-import { Readable } from 'node:stream';
-import { domainToASCII } from 'node:url';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
-import { backoffMs, type Cancel, errorMessage, peerTimers } from '@seatlog/runtime';
 import type { MailMessage } from '@seatlog/contracts';
-import { createTransport, type SendMailOptions, type Transporter } from 'nodemailer';
-import { type ConnectionUrlOptions, parseConnectionUrl } from 'nodemailer/lib/shared';
+import { backoffMs, errorMessage } from '@seatlog/runtime';
+import { SmtpClient, type SmtpStage } from '@seatlog/service/smtp';
 
-export const CONNECTIONS = 5;
-/** The limit until the server asks for the text. It has nothing of the mail before that, so a retry is safe. */
-const BEFORE_TEXT_MS = 20_000;
-/** The limit after that (RFC 5321, 4.5.3.2). A server may have delivered a mail whose response nobody waited for. */
-const AFTER_TEXT_MS = 10 * 60_000;
-const TIMEOUTS = { connectionTimeout: AFTER_TEXT_MS, socketTimeout: AFTER_TEXT_MS, socketCloseTimeout: 0 };
-const NEXT_ADDRESS_MS = 2000;
+export const SENDERS = 5;
+/** A sender waits this long after the server has failed or refused the shop, so that a backlog does not flood it. */
+const PAUSE_MS = 1000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
-export const MAX_OUTAGE_DELAY_MS = 10_000;
+const MAX_OUTAGE_DELAY_MS = 10_000;
 /** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
 const MAX_ATTEMPTS = 100;
 const AUTHENTICATION_REQUIRED = 530;
@@ -27,8 +19,6 @@ const AUTHENTICATION_REQUIRED = 530;
 const ABOUT_THE_SHOP = [
   /\b[45]\.1\.[78]\b/,
   /\bsender\b|\bfrom address|send ?as|not verified|not authorized to perform/i,
-  // The server is shutting down, or its own system has failed.
-  /^421\b|^4\d\d[ -]4\.3\./,
   // A quota of the shop's account. That of a recipient's mailbox has other words.
   /(?:sending|relay|submission|daily|hourly|monthly)[ \w]{0,20}(?:limit|quota)|sending (?:rate|paused|suspended)|\bthrottl/i,
   /\bauth(?:enticat\w+)?\b|\bclient host\b|\bhelo\b/i,
@@ -51,129 +41,78 @@ const UNCONFIRMED: MailOutcome = {
 };
 
 interface Transfer {
-  /** Whether the server may have the end of the text, after which the mail cannot be taken back. */
-  isHandedOver: boolean;
-  cancelTimer?: Cancel;
-  readonly resolve: (outcome: MailOutcome) => void;
+  stage: SmtpStage;
+  readonly stopping: AbortController;
 }
 
-/** Sends by SMTP, and decides from a failure whether and when to retry. */
+/** Sends a few mails at a time by SMTP, and decides from a failure whether and when to retry. */
 export class MailServer {
-  readonly #options: ConnectionUrlOptions;
-  readonly #from: string;
-  readonly #beforeTextMs: number;
-  /** By the header Message-ID. */
-  readonly #transfers = new Map<string, Transfer>();
-  /** The connections without a mail, and the mails without a connection. Each connects when it is first used. */
-  #free: Transporter[];
-  readonly #waiting: ((connection: Transporter) => void)[] = [];
+  readonly #client: SmtpClient | null;
+  readonly #transfers = new Set<Transfer>();
+  readonly #waiting: (() => void)[] = [];
+  #freeSenders: number;
   #isClosed = false;
 
-  constructor(url: string, from: string, beforeTextMs = BEFORE_TEXT_MS) {
-    // On a host whose name has no dot, as in a container, the greeting would be `[127.0.0.1]`, which Google's relay
-    // refuses. A `name` in the URL takes precedence.
-    const name = domainToASCII(/@([^@\s>]+)>?\s*$/.exec(from)?.[1] ?? '');
-    const { greetingTimeout = 0, maxConnections, rateLimit, ...options } = parseConnectionUrl(url);
-    const length = Math.min(CONNECTIONS, Number(maxConnections) || Infinity, Number(rateLimit) || Infinity);
-    // Nodemailer would use TLS on port 465, whatever the scheme.
-    const secure = new URL(url).protocol === 'smtps:';
-    this.#options = { name, ...TIMEOUTS, ...options, secure, rateLimit: Math.floor(Number(rateLimit ?? 0) / length) };
-    this.#from = from;
-    this.#beforeTextMs = Math.max(Number(greetingTimeout), beforeTextMs);
-    this.#free = Array.from({ length }, () => this.#newConnection());
+  /** Without a URL, the mails wait as in an outage. */
+  constructor(url: string | undefined, from: string) {
+    this.#client = url === undefined ? null : new SmtpClient(url, from);
+    const allowed = Number(URL.parse(url ?? '')?.searchParams.get('maxConnections'));
+    this.#freeSenders = allowed >= 1 ? Math.min(Math.floor(allowed), SENDERS) : SENDERS;
   }
 
-  send(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
-    if (this.#isClosed) return Promise.resolve(NOT_SENT);
-    // The same in every attempt, so that mail programs can drop a duplicate.
-    const id = `<${messageId}@seatlog>`;
-    const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
-    const { promise, resolve } = Promise.withResolvers<MailOutcome>();
-    const transfer: Transfer = { isHandedOver: false, resolve };
-    this.#transfers.set(id, transfer);
-    this.#transmit({ ...message, from: this.#from, messageId: id, attachments }, transfer, false).then(
-      () => resolve({ status: 'SENT' }),
-      (cause: unknown) => resolve(outcomeOfFailure(cause, attempts, transfer.isHandedOver)),
-    );
-    return promise.finally(() => {
-      transfer.cancelTimer?.();
-      this.#transfers.delete(id);
-    });
+  async send(message: MailMessage, mail: DueMail): Promise<MailOutcome> {
+    if (this.#freeSenders > 0) this.#freeSenders -= 1;
+    else if (!this.#isClosed) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (this.#isClosed) return NOT_SENT;
+    const outcome = await this.#transmit(message, mail);
+    if ('isOutage' in outcome) setTimeout(() => this.#freeSender(), PAUSE_MS);
+    else this.#freeSender();
+    return outcome;
   }
 
   /** Gives back the mails that the server does not have yet. The others wait up to `timeoutMs` for its response. */
   close(timeoutMs: number): void {
     this.#isClosed = true;
-    for (const { isHandedOver, resolve } of this.#transfers.values()) {
-      if (isHandedOver) setTimeout(() => resolve(UNCONFIRMED), timeoutMs).unref();
-      else resolve(NOT_SENT);
+    for (const resume of this.#waiting.splice(0)) resume();
+    for (const { stage, stopping } of this.#transfers) {
+      if (stage === 'handed-over') setTimeout(() => stopping.abort(), timeoutMs).unref();
+      else stopping.abort();
     }
-    for (const connection of this.#free) connection.close();
   }
 
-  /** A mail whose connection is silent gets one more try, because a new connection often works. */
-  async #transmit(mail: SendMailOptions, transfer: Transfer, isLastTry: boolean): Promise<void> {
-    const connection = this.#free.pop() ?? (await new Promise<Transporter>((resolve) => this.#waiting.push(resolve)));
-    let isSilent = false;
-    transfer.cancelTimer = peerTimers.schedule(this.#beforeTextMs, () => {
-      isSilent = true;
-      // The idle connections are probably silent too.
-      for (const each of [connection, ...this.#free]) each.close({ force: true });
-      this.#free = this.#free.map(() => this.#newConnection());
-    });
+  #freeSender(): void {
+    const resume = this.#waiting.shift();
+    if (resume === undefined) this.#freeSenders += 1;
+    else resume();
+  }
+
+  async #transmit(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
+    if (this.#client === null) return outcomeOfFailure(new Error('SMTP_URL is not set'), attempts, false);
+    const transfer: Transfer = { stage: 'connecting', stopping: new AbortController() };
+    const { signal } = transfer.stopping;
+    this.#transfers.add(transfer);
     try {
-      return void (await connection.sendMail(mail));
-    } catch (error) {
-      if (!isSilent || this.#isClosed) throw error;
+      const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
+      // The id is the same in every attempt, so that mail programs can drop a duplicate.
+      const mail = { ...message, messageId: `<${messageId}@seatlog>`, attachments };
+      await this.#client.send(mail, signal, (stage) => (transfer.stage = stage));
+      return { status: 'SENT' };
+    } catch (cause) {
+      if (signal.aborted) return transfer.stage === 'handed-over' ? UNCONFIRMED : NOT_SENT;
+      return outcomeOfFailure(cause, attempts, transfer.stage !== 'connecting');
     } finally {
-      this.#release(isSilent ? this.#newConnection() : connection);
+      this.#transfers.delete(transfer);
     }
-    if (!isLastTry) return this.#transmit(mail, transfer, true);
-    throw new Error(`The mail server has not responded within ${this.#beforeTextMs} ms (greetingTimeout in SMTP_URL)`);
-  }
-
-  #release(connection: Transporter): void {
-    if (this.#isClosed) connection.close();
-    else if (this.#waiting.length > 0) this.#waiting.shift()?.(connection);
-    else this.#free.push(connection);
-  }
-
-  /** A pool of one, because only a pool keeps its connection open for the next mail. */
-  #newConnection(): Transporter {
-    const options = { ...this.#options, getSocket, greetingTimeout: AFTER_TEXT_MS, maxConnections: 1 };
-    return createTransport({ ...options, pool: true }).use('stream', ({ message }, done) => {
-      const transfer = this.#transfers.get(message.messageId());
-      message.processFunc((text) => Readable.from(this.#handOver(transfer, text), { objectMode: false }));
-      done();
-    });
-  }
-
-  /** Runs when the server asks for the text. A server discards a text that does not end. */
-  async *#handOver(transfer: Transfer | undefined, text: AsyncIterable<unknown>): AsyncGenerator {
-    transfer?.cancelTimer?.();
-    yield* text;
-    if (this.#isClosed) throw new Error('The service is stopping');
-    if (transfer !== undefined) transfer.isHandedOver = true;
   }
 }
 
-/** Nodemailer would keep the addresses of a host for five minutes, and wait minutes for one that is down. */
-function getSocket(
-  { host, secure, port, localAddress }: ConnectionUrlOptions & { readonly localAddress?: string | undefined },
-  done: (error: null, socket: { connection: Socket }) => void,
-): void {
-  const endpoint = { host, port: Number(port) || (secure ? 465 : 587), localAddress };
-  done(null, { connection: connect({ ...endpoint, autoSelectFamilyAttemptTimeout: NEXT_ADDRESS_MS }) });
-}
-
-/** Only a failure of this recipient or this text is final. Any other is an outage, which affects all mails. */
-export function outcomeOfFailure(cause: unknown, attempts: number, isHandedOver: boolean): MailOutcome {
-  // The error for several addresses has no message of its own.
-  const error = errorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
-  const { responseCode } = cause as SmtpError;
+/** Only a failure of this recipient or this text is final. Any other is an outage, which the mail waits out. */
+export function outcomeOfFailure(cause: unknown, attempts: number, isLoggedIn: boolean): MailOutcome {
+  const error = errorMessage(cause);
+  const { code, responseCode } = cause as SmtpError;
   const delayMs = delayAfter(attempts);
-  // The server may have delivered it, so quick retries could flood the buyer with copies.
-  if (isHandedOver && responseCode === undefined) return { status: 'DUE', error, delayMs };
+  // The server may hang on this address only, or have delivered the text. Quick retries would block senders or send copies.
+  if (isLoggedIn && responseCode === undefined && code !== 'EENVELOPE') return { status: 'DUE', error, delayMs };
   if (!isAboutTheMail(cause as SmtpError)) {
     return { status: 'DUE', error, delayMs: Math.min(delayMs, MAX_OUTAGE_DELAY_MS), isOutage: true };
   }

@@ -11,6 +11,7 @@ import type { Email } from 'postal-mime';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { MailMetrics } from './mail-metrics.ts';
 import {
+  bookFree,
   buy,
   capture,
   changeEvent,
@@ -211,16 +212,16 @@ it('E10: gives nothing up while the server refuses the shop itself', async () =>
   await hasStatus(order, 'SENT');
 });
 
-it('F74: mails that seem to meet an outage keep no new one waiting, and use up no attempts', async () => {
-  const { order } = await buy('closing@example.org');
+it('F74: an outage uses up no attempts of a mail', async () => {
+  refusals.set('tickets@example.org', 421);
+  const { order } = await buy('anna@example.org');
   await hasError(order);
   const ofOrder = sql`order_id = ${order.orderId}`;
   await sql`
     INSERT INTO mails (message_id, order_id, request, attempts, next_attempt_at)
     SELECT gen_random_uuid(), order_id, '{"kind": "confirmation", "byOperator": true}', 99, '2000-01-01'
-    FROM mails, generate_series(1, 100) WHERE ${ofOrder}`.execute(stored.database);
+    FROM mails WHERE ${ofOrder}`.execute(stored.database);
   onTestFinished(async () => void (await sql`DELETE FROM mails WHERE ${ofOrder}`.execute(stored.database)));
-  await hasStatus((await buy('anna@example.org')).order, 'SENT');
   const tried = sql`SELECT FROM mails WHERE ${ofOrder} AND request ? 'byOperator' AND attempts = 3`;
   await until(async () => (await tried.execute(stored.database)).rows.length > 0);
 });
@@ -264,24 +265,25 @@ async function cancel(order: PlacedOrder) {
   await consume({ type: 'PaymentReturned', messageId: randomUUID(), orderId, seatIds, amount: 9000, how: 'refunded' });
 }
 
-it('E16: limits the mails of a recipient in any spelling, except for those that an operator sends', async () => {
-  const limit = { type: 'recipient', id: 'stranger@example.org', maxMails: 20, isCounted: true } as const;
+it('E16: limits the mails of a recipient in any spelling, except for paid tickets and what an operator sends', async () => {
+  const limit = { type: 'recipient', id: 'stranger@example.org', maxMails: 20 } as const;
   await counts.count('yesterday', [limit], Date.now() - 86_400_000);
   for (let mail = 0; mail < 19; mail++) await counts.count(String(mail), [limit], Date.now() - 1000);
   // The retry of a postponed mail is not counted again.
   refusals.set('stranger@example.org', 452);
-  const last = await buy('stranger@example.org');
+  const last = await bookFree('stranger@example.org');
   await hasError(last.order);
   refusals.clear();
   await mails.retryNow(last.order.orderId);
   await hasStatus(last.order, 'SENT');
-  const { order } = await buy('Stran.ger+21@example.org');
+  const { order } = await bookFree('Stran.ger+21@example.org');
   await hasStatus(order, 'FAILED');
   expect((await mails.ofOrder(order.orderId))[0]?.error).toContain('MAX_MAILS_PER_RECIPIENT');
   await mails.add([
     { messageId: randomUUID(), orderId: order.orderId, request: { kind: 'confirmation', byOperator: true } },
   ]);
   await hasStatus(order, 'FAILED,SENT');
+  await hasStatus((await buy('stranger@example.org')).order, 'SENT');
   expect((await mails.readFailed()).latest.map(({ orderId }) => orderId)).not.toContain(order.orderId);
 });
 
@@ -293,8 +295,9 @@ it('E16: limits the mails of a client address that buys and cancels, but not of 
     await cancel(order);
     await hasStatus(order, index < 2 ? 'SENT,SENT' : 'SENT,FAILED');
   }
-  await hasStatus((await buy('d@example.org', 'd', '192.0.2.1')).order, 'FAILED');
-  await hasStatus((await buy('e@example.org', 'e', '192.0.2.2')).order, 'SENT');
+  await hasStatus((await buy('d@example.org', 'd', '192.0.2.1')).order, 'SENT');
+  await hasStatus((await bookFree('d@example.org', '192.0.2.1')).order, 'FAILED');
+  await hasStatus((await bookFree('e@example.org', '192.0.2.2')).order, 'SENT');
 });
 
 it('E10: reports failed mails in a gauge, and sends them again together', async () => {

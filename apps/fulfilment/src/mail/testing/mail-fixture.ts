@@ -70,7 +70,7 @@ async function startServer(): Promise<string> {
   return `smtp://127.0.0.1:${(socket.address() as AddressInfo).port}`;
 }
 
-async function start(): Promise<void> {
+async function start(smtpUrl?: string): Promise<void> {
   // The test files of a worker share this module.
   resources = new AsyncDisposableStack();
   nextSeat = 1;
@@ -87,7 +87,7 @@ async function start(): Promise<void> {
     REDIS_URL: redisUrl,
     TOKEN_SECRET,
     SHOP_URL: 'https://shop.example',
-    SMTP_URL: await startServer(),
+    SMTP_URL: smtpUrl ?? (await startServer()),
     MAIL_FROM: 'Blue Room <tickets@example.org>',
   });
   const logger = createLogger({
@@ -125,14 +125,15 @@ async function start(): Promise<void> {
   resources.defer(() => delivery.onModuleDestroy());
 }
 
-export function useMailFixture(): void {
-  beforeAll(start);
+/** `startOwnServer` returns the URL of a mail server that replaces the fixture's. */
+export function useMailFixture(startOwnServer?: () => Promise<string>): void {
+  beforeAll(async () => start(await startOwnServer?.()));
   afterAll(() => resources.disposeAsync());
   beforeEach(async () => {
     received.length = 0;
     refusals.clear();
     // In every test, because an attempt can still be in flight when its own test ends.
-    refusals.set('bad@example.org', 452).set('closing@example.org', 421);
+    refusals.set('bad@example.org', 452);
     await changeEvent({ test: false, name: EVENT_NAME, time_zone: 'Europe/Berlin' });
   });
 }
@@ -148,8 +149,9 @@ export const hasError = ({ orderId }: PlacedOrder) =>
   until(async () => Boolean((await mails.ofOrder(orderId))[0]?.error));
 
 /** Has the database confirm an order of two seats, whose contact waits in Redis. */
-export async function place(email: string | null, name = 'Anna Müller') {
-  const order = orderOf(`user-${nextSeat}`, 1, nextSeat++, nextSeat++);
+export async function place(email: string | null, name = 'Anna Müller', isFree = false) {
+  const priced = orderOf(`user-${nextSeat}`, 1, nextSeat++, nextSeat++);
+  const order = isFree ? { ...priced, seats: priced.seats.map((seat) => ({ ...seat, amount: 0 })) } : priced;
   await pending.put(order.orderId, { name, email });
   await stored.apply(...created(order));
   const { orderId, eventId } = order;
@@ -162,6 +164,13 @@ export async function capture({ orderId, eventId, userId, currency }: PlacedOrde
     .insertInto('payments')
     .values({ ...payment, status: 'CAPTURED', due_at: null })
     .execute();
+}
+
+export async function bookFree(email: string, address?: string) {
+  const placed = await place(email, undefined, true);
+  if (address !== undefined) await counts.saveAddress(placed.order.orderId, address);
+  await consume(placed.record);
+  return placed;
 }
 
 export async function buy(email: string | null, name?: string, address?: string) {

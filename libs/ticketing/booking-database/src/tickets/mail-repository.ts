@@ -132,14 +132,8 @@ export class MailRepository {
    * the caller that is still sending it, which names it in `ownIds`.
    *
    * A mail that waits for a capture is put back, for longer the older it is. `savePayments` makes it due again.
-   *
-   * A `probe` is one mail that tests a failing server. New mails come first, so that those which fail for a reason
-   * of their own cannot keep them waiting.
    */
-  async claim(limit: number | 'probe', leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
-    const order = sql`${isNotice}, next_attempt_at`;
-    const first =
-      limit === 'probe' ? sql`ORDER BY attempts > 0, ${order} LIMIT 1` : sql`ORDER BY ${order} LIMIT ${limit}`;
+  async claim(limit: number, leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
     const statement = sql<DueMail & { isWaiting: boolean }>`
       WITH due AS MATERIALIZED (
         SELECT id FROM mails AS mail
@@ -148,7 +142,7 @@ export class MailRepository {
             SELECT FROM (SELECT * FROM mails WHERE order_id = mail.order_id AND id < mail.id OFFSET 0) AS earlier
             WHERE status = 'DUE' AND (attempts > 0 OR next_attempt_at <= now()) OFFSET 0
           ))
-        ${first} FOR UPDATE SKIP LOCKED
+        ORDER BY ${isNotice}, next_attempt_at LIMIT ${limit} FOR UPDATE SKIP LOCKED
       ), checked AS MATERIALIZED (
         SELECT id, ${awaitsCapture} AS is_waiting FROM mails AS mail WHERE id = ANY(ARRAY(SELECT id FROM due))
       )
