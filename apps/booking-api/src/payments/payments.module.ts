@@ -5,14 +5,15 @@ import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
+import { ProviderLimit } from '../overload/provider-limit.ts';
 
 @Module({
   providers: [
     {
       provide: PaymentGateway,
-      inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER],
-      useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger) =>
-        createPaymentGateway(configuration, { kafka, logger }),
+      inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER, ProviderLimit],
+      useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger, limit: ProviderLimit) =>
+        createPaymentGateway(configuration, { kafka, logger, takeTurnForCopy: () => limit.paced(async () => {}) }),
     },
   ],
   exports: [PaymentGateway],

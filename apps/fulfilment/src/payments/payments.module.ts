@@ -9,16 +9,28 @@ import { DuePaymentsService } from './due-payments.service.ts';
 import { OrphansService } from './orphans.service.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
 import { ProviderChangesService } from './provider-changes.service.ts';
+import { RateBudget } from './rate-budget.ts';
 import { ReconciliationService } from './reconciliation.service.ts';
 import { SettlementService } from './settlement.service.ts';
 
 @Module({
   providers: [
     {
+      provide: RateBudget,
+      inject: [CONFIGURATION],
+      useFactory: ({ PAYMENT_RATE_LIMIT, PAYMENT_SETTLEMENT_PERCENT }: Configuration) =>
+        new RateBudget((PAYMENT_RATE_LIMIT * PAYMENT_SETTLEMENT_PERCENT) / 100),
+    },
+    {
       provide: PaymentGateway,
-      inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER],
-      useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger) =>
-        createPaymentGateway(configuration, { kafka, logger, timeoutMs: configuration.PAYMENT_TIMEOUT_MS }),
+      inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER, RateBudget],
+      useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger, budget: RateBudget) =>
+        createPaymentGateway(configuration, {
+          kafka,
+          logger,
+          timeoutMs: configuration.PAYMENT_TIMEOUT_MS,
+          takeTurnForCopy: () => budget.spend(async () => {}),
+        }),
     },
     SettlementService,
     DuePaymentsService,

@@ -70,6 +70,7 @@ beforeAll(async () => {
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions })],
     providers: [
       SettlementService,
+      { provide: RateBudget, useValue: new RateBudget(0) },
       DuePaymentsService,
       { provide: StoredPositions, useValue: new StoredPositions(positions, watch, new Registry(), logger) },
       { provide: RestoreWatch, useValue: { isCurrent: async () => true } },

@@ -56,6 +56,7 @@ function settlementOf(count: number, fields = {}, settings = {}) {
     payments as never,
     { isCurrent } as never,
     gateway as never,
+    new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100),
     { report } as never,
     new Shutdown(logger),
     configuration as never,

@@ -32,10 +32,7 @@ const RENEWALS_PER_LEASE = 3;
 const STEP_STALL_MS = 90_000;
 const STOP_TIMEOUT_MS = 3000;
 
-type Settings = Pick<
-  Configuration,
-  'PARTITION_KEY' | 'PAYMENT_CONCURRENCY' | 'PAYMENT_RATE_LIMIT' | 'PAYMENT_SETTLEMENT_PERCENT' | 'PAYMENT_TIMEOUT_MS'
->;
+type Settings = Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_CONCURRENCY' | 'PAYMENT_TIMEOUT_MS'>;
 
 /**
  * Captures, cancels and refunds (P3). `DuePaymentsService` only records that a payment is due, and a loop executes the steps of
@@ -62,13 +59,13 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
     private readonly payments: PaymentRepository,
     private readonly watch: RestoreWatch,
     private readonly gateway: PaymentGateway,
+    budget: RateBudget,
     private readonly metrics: PaymentMetrics,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Settings,
     @Inject(LOGGER) private readonly logger: Logger,
     @Optional() private readonly giveWay?: GiveWayPolicy,
   ) {
-    const budget = new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100);
     this.#budget = budget;
     this.#leaseMs = Math.min(MAX_LEASE_MS, 2 * budget.maxWaitMs + 3 * configuration.PAYMENT_TIMEOUT_MS);
     this.#limitedProvider = {

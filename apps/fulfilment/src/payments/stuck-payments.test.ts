@@ -18,6 +18,7 @@ import { configurationSchema } from '../configuration.ts';
 import { OrphansService } from './orphans.service.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
 import { ProviderChangesService } from './provider-changes.service.ts';
+import { RateBudget } from './rate-budget.ts';
 import { ReconciliationService } from './reconciliation.service.ts';
 import { SettlementService } from './settlement.service.ts';
 
@@ -38,6 +39,7 @@ const settlement = new SettlementService(
   payments,
   workers,
   gateway,
+  new RateBudget(0),
   metrics,
   new Shutdown(logger),
   configuration,

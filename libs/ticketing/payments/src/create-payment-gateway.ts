@@ -10,7 +10,7 @@ import type { StripeOptions } from './stripe/stripe-gateway.ts';
 
 const STRIPE_URL = 'https://api.stripe.com';
 
-export interface GatewayOptions {
+export interface GatewayOptions extends Pick<StripeOptions, 'takeTurnForCopy'> {
   readonly kafka: KafkaClient;
   readonly logger: Pick<Logger, 'warn'>;
   /** How long a request to a provider may take. Default 80 s. */
@@ -22,17 +22,17 @@ export interface GatewayOptions {
 /** Returns one gateway for all providers that the variables of `paymentFields` name. */
 export async function createPaymentGateway(
   configuration: PaymentConfiguration,
-  { kafka, logger, timeoutMs, ledger = new TopicLedger(kafka, logger) }: GatewayOptions,
+  { kafka, logger, ledger = new TopicLedger(kafka, logger), ...options }: GatewayOptions,
 ): Promise<PaymentGateway> {
   const gateways = new Map<ProviderName, PaymentGateway>();
   gateways.set('in-process', new InProcessGateway(ledger));
   const { PAYMENT_SIMULATOR_URL: url, PAYMENT_SIMULATOR_SECRET: secret = DEFAULT_SIMULATOR_SECRET } = configuration;
   if (url !== undefined) {
-    gateways.set('simulator', await createStripeGateway({ url, apiKey: secret, webhookSecret: secret, timeoutMs }));
+    gateways.set('simulator', await createStripeGateway({ url, apiKey: secret, webhookSecret: secret, ...options }));
   }
   const { STRIPE_SECRET_KEY: apiKey, STRIPE_WEBHOOK_SECRET: webhookSecret } = configuration;
   if (apiKey !== undefined) {
-    gateways.set('stripe', await createStripeGateway({ url: STRIPE_URL, apiKey, webhookSecret, timeoutMs }));
+    gateways.set('stripe', await createStripeGateway({ url: STRIPE_URL, apiKey, webhookSecret, ...options }));
   }
   return new RoutingGateway(configuration, gateways);
 }

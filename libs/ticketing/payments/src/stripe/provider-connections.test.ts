@@ -1,18 +1,18 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { StoredServerError } from '../payment-gateway.ts';
 import { authorizationErrorOf, createStripeClient, send } from './stripe-client.ts';
 
 /** A provider that responds only when the test does. */
-async function setUp() {
+async function setUp(takeTurnForCopy?: () => Promise<unknown>) {
   const received: ServerResponse[] = [];
   const server = createServer((request, response) => request.resume().on('end', () => received.push(response)));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const stripe = createStripeClient({ url, apiKey: 'key', copyAfterMs: 20 });
+  const stripe = createStripeClient({ url, apiKey: 'key', copyAfterMs: 20, takeTurnForCopy });
   /** Returns the first copy and its original, which is the one that keeps its connection alive. */
   const twins = async () => {
     const find = (connection: string) =>
@@ -47,6 +47,31 @@ it('F74: sends further copies while the original and its first copy are silent',
   await expect.poll(() => received.length).toBeGreaterThan(2);
   respond(received[2]!, 200);
   expect(await result).toMatchObject({ id: 'pi_1' });
+});
+
+it('P12: sends a copy only with a turn of the rate limit', async () => {
+  const turn = Promise.withResolvers<void>();
+  const takeTurn = vi.fn().mockRejectedValueOnce(new Error('no room')).mockReturnValue(turn.promise);
+  const { received, twins, authorize } = await setUp(takeTurn);
+  const result = authorize();
+  await expect.poll(() => [takeTurn.mock.calls.length, received.length], { timeout: 60_000 }).toEqual([2, 1]);
+  turn.resolve();
+  respond((await twins()).copy, 200);
+  expect(await result).toMatchObject({ id: 'pi_1' });
+});
+
+it('P12: a copy that wins earns two more, and not any number', async () => {
+  using _clock = vi.spyOn(performance, 'now').mockReturnValue(1);
+  const takeTurn = vi.fn(async () => {});
+  const { received, twins, authorize } = await setUp(takeTurn);
+  const first = authorize();
+  respond((await twins()).copy, 200);
+  await first;
+  const others = Array.from({ length: 10 }, authorize);
+  await expect.poll(() => received.length, { timeout: 60_000 }).toBe(2 + 10 + 2);
+  for (const response of received.slice(2)) if (response.req.headers.connection !== 'close') respond(response, 200);
+  await Promise.all(others);
+  expect(takeTurn).toHaveBeenCalledTimes(3);
 });
 
 it.each([409, 429, 503])('P17: keeps waiting for a slow provider whose response to the copy is %i', async (status) => {

@@ -14,15 +14,21 @@ import { Stripe } from 'stripe';
 
 const KEEP_ALIVE = { keepAlive: true, maxFreeSockets: 1024, timeout: 30_000 };
 const COPY_AFTER_MS = 5000;
-/** Copies count against the provider's rate limit, so a slow provider gets only one in this time. */
+/** A provider that is only slow gains nothing from copies, so it gets one in this time. */
 const COPY_INTERVAL_MS = 1000;
-/** After a copy has overtaken its original, other connections are probably silent too. For so long, copies do not wait. */
-const UNLIMITED_COPIES_MS = 5000;
+/**
+ * After a copy has overtaken its original, other connections are probably silent too. It therefore earns further copies,
+ * which lapse after a while. Their number grows quickly only while most copies win, which a slow provider does not allow.
+ */
+const EARNED = { copies: 2, forMs: 5000 };
 /** These mean that one request was not executed, and say nothing about its twin. */
 const NOT_EXECUTED: ReadonlySet<number> = new Set([401, 403, 409, 429]);
 
 type Request = Parameters<Stripe.HttpClient['makeRequest']>;
 type Response = Awaited<ReturnType<Stripe.HttpClient['makeRequest']>>;
+
+/** Resolves when the rate limit has room for one more request, and counts that. Rejects if there is no room soon. */
+export type TakeTurn = () => Promise<unknown>;
 
 interface Exchange {
   readonly outgoing: ClientRequest;
@@ -33,13 +39,15 @@ export class ProviderConnections {
   readonly #protocol: typeof http | typeof https;
   readonly #agent: http.Agent;
   readonly #copyAfterMs: number;
+  readonly #takeTurn: TakeTurn;
   #nextCopyAt = 0;
-  #unlimitedUntil = 0;
+  #earned = { copies: 0, until: 0 };
 
-  constructor(isPlain: boolean, copyAfterMs = COPY_AFTER_MS) {
+  constructor(isPlain: boolean, copyAfterMs = COPY_AFTER_MS, takeTurn: TakeTurn = async () => {}) {
     this.#protocol = isPlain ? http : https;
     this.#agent = new this.#protocol.Agent(KEEP_ALIVE);
     this.#copyAfterMs = copyAfterMs;
+    this.#takeTurn = takeTurn;
   }
 
   getClientName(): string {
@@ -76,15 +84,15 @@ export class ProviderConnections {
       cancelTimer = peerTimers.schedule(delayMs, () => void sendCopy());
     };
     const sendCopy = async (): Promise<void> => {
-      const now = performance.now();
-      if (now < this.#nextCopyAt && now >= this.#unlimitedUntil) return copyAfter(COPY_INTERVAL_MS);
-      this.#nextCopyAt = now + COPY_INTERVAL_MS;
+      const isAllowed = await this.#allowCopy();
+      if (isStopped) return;
+      if (!isAllowed) return copyAfter(COPY_INTERVAL_MS);
       const copy = this.#exchange(request, false);
       copies.push(copy);
       copyAfter(this.#copyAfterMs);
       const response = await copy.response.catch(() => null);
       if (isStopped || response === null || !isOutcome(response)) return;
-      this.#unlimitedUntil = performance.now() + UNLIMITED_COPIES_MS;
+      this.#earned = { copies: this.#earnedCopies() + EARNED.copies, until: performance.now() + EARNED.forMs };
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
       onOutcome(response);
     };
@@ -93,6 +101,20 @@ export class ProviderConnections {
       isStopped = true;
       cancelTimer();
     };
+  }
+
+  #earnedCopies(): number {
+    return performance.now() < this.#earned.until ? this.#earned.copies : 0;
+  }
+
+  async #allowCopy(): Promise<boolean> {
+    if (this.#earnedCopies() > 0) this.#earned.copies -= 1;
+    else if (performance.now() >= this.#nextCopyAt) this.#nextCopyAt = performance.now() + COPY_INTERVAL_MS;
+    else return false;
+    return this.#takeTurn().then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Without an agent, the request has a new connection. The response includes its whole body. */

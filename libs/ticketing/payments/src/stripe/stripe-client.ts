@@ -6,7 +6,7 @@ import {
   StillProcessingError,
   StoredServerError,
 } from '../payment-gateway.ts';
-import { ProviderConnections } from './provider-connections.ts';
+import { ProviderConnections, type TakeTurn } from './provider-connections.ts';
 
 export interface StripeConnection {
   /** Scheme, host and port of the API. It has no default, so that nothing reaches Stripe by accident. */
@@ -16,6 +16,8 @@ export interface StripeConnection {
   readonly timeoutMs?: number | undefined;
   /** A request without a response for so long is also sent over a new connection. Default 5 s. */
   readonly copyAfterMs?: number;
+  /** Counts such a copy against the caller's share of the rate limit. */
+  readonly takeTurnForCopy?: TakeTurn | undefined;
 }
 
 const DEFAULT_TIMEOUT_MS = 80_000;
@@ -32,6 +34,7 @@ export function createStripeClient({
   apiKey,
   timeoutMs = DEFAULT_TIMEOUT_MS,
   copyAfterMs,
+  takeTurnForCopy,
 }: StripeConnection): Stripe {
   const { protocol, hostname, port } = new URL(url);
   const isPlain = protocol === 'http:';
@@ -39,7 +42,7 @@ export function createStripeClient({
     protocol: isPlain ? 'http' : 'https',
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
     port: port || (isPlain ? 80 : 443),
-    httpClient: new ProviderConnections(isPlain, copyAfterMs),
+    httpClient: new ProviderConnections(isPlain, copyAfterMs, takeTurnForCopy),
     timeout: timeoutMs,
     telemetry: false,
     // Callers own the retries and their rate budget.
