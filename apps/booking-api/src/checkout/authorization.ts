@@ -20,10 +20,12 @@ const MAX_PAUSE_MS = 4000;
 /** The order's timer starts the repetitions again if it still needs a decision. */
 const MAX_DURATION_MS = 10 * 60_000;
 /**
- * A search usually misses a payment for less than a minute, but for up to an hour during an outage of the provider. A
- * payment that appears after this time is cancelled later, because it has no order. Until then, it is a hold on the card.
+ * A search usually misses a payment for less than a minute, but for up to an hour during an outage of the provider.
+ * After this time, the provider's list of recent payments decides, which is current but costs more requests.
  */
 const SEARCH_MS = 90_000;
+/** The list begins this long before the first request, because the provider's clock can differ. */
+const CLOCK_MARGIN_MS = 60_000;
 
 export type Authorization =
   | PaymentResult
@@ -61,15 +63,16 @@ export async function authorizeUntilDecided(
 ): Promise<Authorization> {
   const { gateway, signal } = context;
   const endsAt = performance.now() + MAX_DURATION_MS;
+  const since = Date.now() - CLOCK_MARGIN_MS - (earlier === null ? 0 : MAX_DURATION_MS);
   let reference = earlier?.reference;
   let searchEndsAt: number | undefined;
   const ask = async (): Promise<Authorization> => {
-    const askedAt = performance.now();
+    const isLastLook = performance.now() >= (searchEndsAt ?? Infinity);
     if (earlier?.hadOtherCard === true || searchEndsAt !== undefined) {
-      reference ??= (await gateway.find(request))?.reference;
+      reference ??= (await gateway.find(isLastLook ? { ...request, since } : request))?.reference;
     }
     if (reference === undefined && searchEndsAt !== undefined) {
-      return askedAt < searchEndsAt ? { type: 'processing' } : { type: 'ended', reason: 'provider_error' };
+      return isLastLook ? { type: 'ended', reason: 'provider_error' } : { type: 'processing' };
     }
     if (reference === undefined) {
       const result = await gateway.authorize(request, signal);

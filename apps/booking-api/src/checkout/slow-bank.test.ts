@@ -250,6 +250,18 @@ it('P17: keeps the seats after a stored server error, and completes the order wi
   expect([written().length, await statuses(), attemptsAtProvider()]).toEqual([1, ['authorized'], 1]);
 });
 
+it('P17: finds the payment behind a stored server error in the list, if the search is an hour behind', async () => {
+  const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
+  provider.configure({ serverErrorShare: 1, searchLagMs: 3_600_000 });
+  onTestFinished(() => provider.configure({ searchLagMs: 60_000 }));
+  await reserve(first.app, request);
+  await until(() => find.mock.calls.length > 0);
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 90_000);
+  expect((await outcomeOf(first, request)).status).toBe(202);
+  expect([written().length, await statuses(), attemptsAtProvider()]).toEqual([1, ['authorized'], 1]);
+});
+
 it('P17: ends an order whose stored server error has left no payment, and accepts the next one', async () => {
   const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
   authorize.mockRejectedValueOnce(new StoredServerError('The request failed.'));

@@ -44,10 +44,13 @@ export type PaymentResult =
       readonly cardFingerprint: string | null;
     };
 
-/** A lookup by attempt is a search, which can miss a payment that is less than a minute old. Null proves nothing then. */
+/**
+ * A lookup by attempt is a search, which can miss a recent payment. Null proves nothing then. With `since`, it reads the
+ * list of all payments from that time instead, which is current, but can take many requests.
+ */
 export type PaymentLookup =
   | { readonly reference: string }
-  | { readonly attemptId: string; readonly isTestEvent: boolean };
+  | { readonly attemptId: string; readonly isTestEvent: boolean; readonly since?: number };
 
 /** A provider also replays a stored server error, so a call needs a new key once `find` shows that it had no effect. */
 interface Idempotent {

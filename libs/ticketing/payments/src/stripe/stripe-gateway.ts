@@ -134,7 +134,9 @@ export class StripeGateway extends PaymentGateway {
   /** Takes two more requests for the refunds and the disputes of a captured payment. */
   async find(lookup: PaymentLookup): Promise<ProviderPayment | null> {
     const intent =
-      'reference' in lookup ? await this.#retrieve(lookup.reference) : await this.#search(lookup.attemptId);
+      'reference' in lookup
+        ? await this.#retrieve(lookup.reference)
+        : await this.#search(lookup.attemptId, lookup.since);
     if (intent === null) return null;
     if (intent.status !== 'succeeded') return toPayment(intent);
     const [refunds, disputes] = await Promise.all([
@@ -228,10 +230,21 @@ export class StripeGateway extends PaymentGateway {
   }
 
   /** The index of the search lags, so the state is read separately. */
-  async #search(attemptId: string): Promise<Stripe.PaymentIntent | null> {
+  async #search(attemptId: string, since?: number): Promise<Stripe.PaymentIntent | null> {
+    if (since !== undefined) return this.#findInList(attemptId, since);
     const query = `metadata["seatlog_attempt"]:${JSON.stringify(attemptId)}`;
     const [found] = (await send(this.#stripe.paymentIntents.search({ query, limit: 1 }, READ_OPTIONS))).data;
     return found === undefined ? null : this.#retrieve(found.id);
+  }
+
+  async #findInList(attemptId: string, since: number): Promise<Stripe.PaymentIntent | null> {
+    const created = { gte: Math.floor(since / 1000) };
+    for await (const intent of listAll((page) =>
+      this.#stripe.paymentIntents.list({ ...page, created }, READ_OPTIONS),
+    )) {
+      if (intent.metadata['seatlog_attempt'] === attemptId) return this.#retrieve(intent.id);
+    }
+    return null;
   }
 
   #refunds(filter: Stripe.RefundListParams): Promise<ByPayment<RefundAtProvider>> {
