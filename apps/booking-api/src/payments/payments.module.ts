@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { fingerprintOf } from '@seatlog/booking';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
 import { createPaymentGateway, PaymentGateway } from '@seatlog/payments';
@@ -13,7 +14,12 @@ import { ProviderLimit } from '../overload/provider-limit.ts';
       provide: PaymentGateway,
       inject: [CONFIGURATION, KAFKA_CLIENT, LOGGER, ProviderLimit],
       useFactory: (configuration: Configuration, kafka: KafkaClient, logger: Logger, limit: ProviderLimit) =>
-        createPaymentGateway(configuration, { kafka, logger, takeTurnForCopy: () => limit.paced(async () => {}) }),
+        createPaymentGateway(configuration, {
+          kafka,
+          logger,
+          shopId: fingerprintOf(configuration.TOKEN_SECRET),
+          takeTurnForCopy: () => limit.paced(async () => {}),
+        }),
     },
   ],
   exports: [PaymentGateway],

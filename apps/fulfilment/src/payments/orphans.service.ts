@@ -2,7 +2,7 @@
  * Cancels authorizations that belong to no order (P4). The age of an authorization does not show that, because its order
  * may wait in the log. So the steps are:
  *
- * 1. List the open authorizations that are older than a checkout can take, and keep those without an order.
+ * 1. List this shop's open authorizations that are older than a checkout can take, and keep those without an order.
  * 2. Read the end offsets of `reservation-events`, and wait until the workers have committed them.
  * 3. Hand those that still have no order to the settlement, which cancels them.
  */
@@ -56,12 +56,16 @@ export class OrphansService {
     const from = Math.max(this.#checkedUntil - OVERLAP_MS, now - MAX_AUTHORIZATION_AGE_MS);
     const to = now - this.configuration.PAYMENT_ORPHAN_AGE_MS;
     const open: DuePayment[] = [];
+    const shopIds = await this.payments.readShopIds();
     let checkedUntil = to;
     for await (const payment of this.gateway.list({ from, to, onlyOpen: true })) {
       signal.throwIfAborted();
-      const { orderId, eventId, reference, amount, currency, status, createdAt } = payment;
+      const { orderId, eventId, shopId, reference, amount, currency, status, createdAt } = payment;
       if (orderId === null || eventId === null || !orderIdSchema.safeParse(orderId).success) continue;
-      if (status === 'authorized' || createdAt < now - MIN_CHALLENGE_AGE_MS) {
+      if (shopId !== undefined && !shopIds.includes(shopId)) {
+        // A rebuilt database may not know its shop yet, so the next sweep looks at this payment again.
+        if (shopIds.length === 0) checkedUntil = Math.min(checkedUntil, createdAt);
+      } else if (status === 'authorized' || createdAt < now - MIN_CHALLENGE_AGE_MS) {
         open.push({ orderId, eventId, reference, amount, currency });
       } else checkedUntil = Math.min(checkedUntil, createdAt);
     }

@@ -99,6 +99,7 @@ describe('the search for authorizations without an order', () => {
     const list = vi.fn().mockReturnValue(open.map((each, at) => ({ ...fields, reference: `${at}`, ...each })));
     const woken: string[] = [];
     const payments = {
+      readShopIds: vi.fn(async () => ['ours']),
       findOrphans: vi.fn(async (part: object[]) => part),
       wakePayments: async (part: { reference: string }[]) => woken.push(...part.map(({ reference }) => reference)),
     };
@@ -120,6 +121,20 @@ describe('the search for authorizations without an order', () => {
     );
     return { service, list, woken, payments, hasReached, isCurrent, inc, minutesListedNext };
   }
+
+  it('P4: tells shops with the same event apart, and waits until a rebuilt database knows its own', async () => {
+    const old = { createdAt: NOW - 60 * MINUTE };
+    const { woken, payments, minutesListedNext } = searchOf(
+      {},
+      { shopId: 'ours', ...old },
+      { shopId: 'theirs', ...old },
+    );
+    payments.readShopIds.mockResolvedValueOnce([]);
+    await minutesListedNext();
+    expect(woken.splice(0)).toEqual(['0']);
+    expect([await minutesListedNext(), woken]).toEqual([62, ['0', '1']]);
+    expect(await minutesListedNext()).toBe(3);
+  });
 
   it("P4: leaves another shop's payments alone, and gives a buyer 15 minutes for 3-D Secure", async () => {
     const challenged = (ageMs: number) => ({ status: 'action-required', createdAt: NOW - ageMs });

@@ -69,6 +69,8 @@ export interface DatabaseFacts {
   readonly logLosses?: readonly { readonly noticedAt: Date; readonly isRepaired: boolean }[];
   /** Events that are over. Redis does not get their seats back after it has lost its data. */
   readonly pastEventIds?: readonly string[];
+  /** The ids that this shop's payments can have at the provider. Empty if no service has announced one yet. */
+  readonly shopIds?: readonly string[];
 }
 
 export interface Logged<T> extends LogPosition {

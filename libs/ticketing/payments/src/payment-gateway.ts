@@ -110,6 +110,8 @@ export interface ProviderPayment {
   readonly orderId: string | null;
   /** Null in that case too, and for payments of releases that did not capture. */
   readonly eventId: string | null;
+  /** Names the shop among those that share an account. Missing for payments of release 0.13.0 and earlier. */
+  readonly shopId?: string;
   readonly status: PaymentStatus;
   /** Why it was declined or cancelled. `expired` for an authorization that was not captured in time. */
   readonly reason: string | null;

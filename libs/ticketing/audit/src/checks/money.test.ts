@@ -47,6 +47,15 @@ it('P13: accepts money that adds up at the provider, and states it per event', (
   expect(found(sold, paymentOf('pi_sim_1', { status: 'cancelled' }))).toEqual([]);
 });
 
+it.each([
+  ['ours', ['authorization-open']],
+  ['theirs', []],
+])('P13: tells the payments of shops with the same event apart: %s', (shopId, rules) => {
+  const facts = withProvider([sold, refunded, paymentOf('pi_sim_open', { shopId })]);
+  const { violations } = audit({ ...facts, database: { ...facts.database, shopIds: ['ours'] } });
+  expect(violations.map(({ rule }) => rule)).toEqual(rules);
+});
+
 it('P13: finds what is wrong only at the provider', () => {
   expect(found(paymentOf('pi_sim_0'), refunded)).toEqual(['money-differs', 'authorization-open']);
   expect(found(refunded)).toEqual(['money-differs']);

@@ -145,8 +145,10 @@ function accountsOf({ database, log, provider }: AuditFacts): readonly Account[]
   const eventIds = new Set(database.seatIds.map(eventIdOf));
   const liveSeats = Map.groupBy(database.reservations.filter(isLive), ({ orderId }) => orderId);
   const atProvider = new Map(provider.payments.map((payment) => [payment.reference, payment]));
+  const isOwn = (payment: ProviderPayment): boolean =>
+    recorded.has(payment.reference) || !isOfOtherShop(payment, database.shopIds);
   const accounts = new Map<string, Account>();
-  for (const payment of provider.payments) {
+  for (const payment of provider.payments.filter(isOwn)) {
     const { reference, orderId, eventId } = payment;
     // A shared account also has the payments of other deployments.
     if (eventId === null || !eventIds.has(eventId)) continue;
@@ -178,6 +180,10 @@ function accountsOf({ database, log, provider }: AuditFacts): readonly Account[]
     });
   }
   return [...accounts.values()];
+}
+
+function isOfOtherShop({ shopId }: ProviderPayment, ownIds: readonly string[] = []): boolean {
+  return shopId !== undefined && ownIds.length > 0 && !ownIds.includes(shopId);
 }
 
 /** The simulator keeps its payments on the machine of the shop, so it can have lost them together with the log. */

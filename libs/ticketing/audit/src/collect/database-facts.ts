@@ -98,6 +98,7 @@ export async function collectDatabase(databaseUrl: string, eventIds?: readonly s
       parked: await ids(PARKED),
       resolved: await ids(RESOLVED),
       pastEventIds: await ids(PAST_EVENTS),
+      shopIds: await ids('SELECT DISTINCT unnest(accepts || signs) AS id FROM token_secrets'),
     };
   } finally {
     await client.end();

@@ -1,6 +1,9 @@
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 
+/** Takes the place of the service in the row of a secret that nothing accepts any more. Payments still name it. */
+const RETIRED = 'retired';
+
 /** Secrets are named by their fingerprints. */
 export interface SecretUse {
   readonly service: string;
@@ -28,7 +31,24 @@ export async function findOtherSecrets(database: BookingDatabase, { signs, accep
 /** Returns each secret once that a stopped service has signed with, and that is no longer accepted. */
 export async function takeRetiredSecrets(database: BookingDatabase, { accepts }: SecretUse): Promise<string[]> {
   const { rows } = await sql<{ signs: string }>`
-    DELETE FROM token_secrets WHERE used_until <= now() AND signs <> ALL(${accepts}::text[])
-    RETURNING signs`.execute(database);
-  return [...new Set(rows.map(({ signs }) => signs))];
+    WITH retired AS (
+      DELETE FROM token_secrets WHERE service <> ${RETIRED} AND used_until <= now() AND signs <> ALL(${accepts}::text[])
+      RETURNING signs
+    ), kept AS (
+      INSERT INTO token_secrets SELECT DISTINCT ${RETIRED}::text, signs, '{}'::text[], to_timestamp(0) FROM retired
+      ON CONFLICT DO NOTHING
+    )
+    SELECT DISTINCT signs FROM retired`.execute(database);
+  return rows.map(({ signs }) => signs);
+}
+
+/**
+ * The ids that this shop's payments can have, which are the fingerprints of all secrets that it has had. A backup contains
+ * them, and the services announce the present ones to a rebuilt database. Until they have, the list is empty.
+ */
+export async function readShopIds(database: BookingDatabase): Promise<string[]> {
+  const { rows } = await sql<{ id: string }>`SELECT DISTINCT unnest(accepts || signs) AS id FROM token_secrets`.execute(
+    database,
+  );
+  return rows.map(({ id }) => id);
 }

@@ -1,5 +1,6 @@
 import { repositoryOf } from '../connection/repository-of.ts';
 import { readAgreedTime } from '../health/clocks.ts';
+import { readShopIds } from '../health/token-secrets.ts';
 import {
   claimPayments,
   closePayment,
@@ -35,6 +36,7 @@ export class PaymentRepository extends repositoryOf({
   wakeUnsettledPayments,
   wakeUnsettledCurrentPayments,
   findOrphans,
+  readShopIds,
   readAgreedTime,
   readPayment,
   readPaymentsOfOrder,

@@ -55,6 +55,16 @@ async function start(options: Parameters<typeof startSimulator>[0] = {}) {
 }
 
 describe('the Stripe adapter with the simulated provider', () => {
+  it('P4: stores the id of the shop with a payment, and finds one that was begun without it', async () => {
+    const { url, gateway, all } = await start({ secret: 'key', settings: { searchLagMs: 0 } });
+    const named = new StripeGateway({ url, apiKey: 'key', webhookSecret: undefined, shopId: 'blue-room' });
+    const begun = payment();
+    const first = await gateway.authorize(begun, never);
+    expect(await named.authorize(begun, never)).toEqual(first);
+    await named.authorize(payment(), never);
+    expect(new Set((await all()).map(({ shopId }) => shopId))).toEqual(new Set(['blue-room', undefined]));
+  });
+
   it('P1: authorizes, captures and refunds once per key, and never refunds more than it captured', async () => {
     const { gateway, all } = await start({ settings: { searchLagMs: 0 } });
     const request = payment();

@@ -55,6 +55,8 @@ import {
 export interface StripeOptions extends StripeConnection {
   /** Without it, every webhook is refused. */
   readonly webhookSecret: string | undefined;
+  /** Stored with each new payment, so that other shops on the same account leave it alone. */
+  readonly shopId?: string;
 }
 
 interface Change {
@@ -73,11 +75,13 @@ const FAILURE_REASONS: Readonly<Record<string, string>> = { charge_expired_for_c
 export class StripeGateway extends PaymentGateway {
   readonly #stripe: Stripe;
   readonly #webhookSecret: string | undefined;
+  readonly #shopId: string | undefined;
 
   constructor(options: StripeOptions) {
     super();
     this.#stripe = createStripeClient(options);
     this.#webhookSecret = options.webhookSecret;
+    this.#shopId = options.shopId;
   }
 
   authorize(request: PaymentRequest, signal: AbortSignal): Promise<PaymentResult> {
@@ -196,7 +200,7 @@ export class StripeGateway extends PaymentGateway {
     if (amount === null) return { type: 'declined', reason: INVALID_AMOUNT };
     const options = { idempotencyKey: `authorize-${request.attemptId}` };
     try {
-      const parameters = toIntentParameters(request, amount);
+      const parameters = toIntentParameters(request, amount, this.#shopId);
       const intent = await send(withoutStackTrace(() => this.#stripe.paymentIntents.create(parameters, options)));
       return toPaymentResult(toPayment(intent));
     } catch (error) {
@@ -280,7 +284,11 @@ async function groupByPayment<Found extends Stripe.Refund | Stripe.Dispute, Item
   return items;
 }
 
-function toIntentParameters(request: PaymentRequest, amount: number): Stripe.PaymentIntentCreateParams {
+function toIntentParameters(
+  request: PaymentRequest,
+  amount: number,
+  shopId?: string,
+): Stripe.PaymentIntentCreateParams {
   const { attemptId, orderId, eventId, returnUrl } = request;
   return {
     amount,
@@ -295,7 +303,12 @@ function toIntentParameters(request: PaymentRequest, amount: number): Stripe.Pay
     // 3-D Secure is then a redirect, which needs no script of Stripe.
     use_stripe_sdk: false,
     ...(returnUrl === undefined ? {} : { return_url: returnUrl }),
-    metadata: { seatlog_attempt: attemptId, seatlog_order: orderId, seatlog_event: eventId },
+    metadata: {
+      seatlog_attempt: attemptId,
+      seatlog_order: orderId,
+      seatlog_event: eventId,
+      ...(shopId !== undefined && { seatlog_shop: shopId }),
+    },
     ...WITH_CARD,
   };
 }

@@ -66,6 +66,7 @@ export function toPayment(
     attemptId: metadata['seatlog_attempt'] ?? '',
     orderId: metadata['seatlog_order'] ?? null,
     eventId: metadata['seatlog_event'] ?? null,
+    ...(metadata['seatlog_shop'] !== undefined && { shopId: metadata['seatlog_shop'] }),
     status,
     reason: reasonOf(intent, status),
     amount: fromStripeAmount(intent.amount, currency),
