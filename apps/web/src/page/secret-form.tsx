@@ -7,8 +7,8 @@ import styles from './secret-form.module.css';
 export function WhereTheLinkIs() {
   return (
     <>
-      It is in the terminal in which Seatlog was started. With Compose, <code>docker compose logs provision</code> says
-      where it is.
+      The link is in the terminal in which Seatlog was started. With Compose, look in
+      <code>docker compose logs provision</code>
     </>
   );
 }
@@ -25,6 +25,8 @@ export function SecretForm({ label, variable }: { readonly label: string; readon
   }, []);
   const save = (event: Event) => {
     event.preventDefault();
+    // This form can be inside another one, which must not be sent.
+    event.stopPropagation();
     secret.value = secretIn(text) ?? secret.peek();
     setSaved(true);
   };
@@ -48,8 +50,7 @@ export function SecretForm({ label, variable }: { readonly label: string; readon
         {(isSaved || secret.value !== refused) && (
           <b>Repeat your last step. If this form stays, the secret is wrong. </b>
         )}
-        Open or paste the link with the secret. <WhereTheLinkIs /> You can also paste the value of {variable}. This
-        browser remembers it.
+        Paste the link with the secret, or the value of {variable}. This browser remembers it. <WhereTheLinkIs />
       </p>
     </form>
   );

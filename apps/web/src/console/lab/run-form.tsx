@@ -6,6 +6,7 @@ import { Command, FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { countOf, formatDuration } from '../../page/formats.ts';
 import { type Reply, sendRequest } from '../../page/http.ts';
+import { secret } from '../../page/secret.ts';
 import styles from './lab.module.css';
 import { SettingField } from './setting-field.tsx';
 
@@ -149,7 +150,7 @@ function usePlan(url: string, matrix: object): Reply<LabPlan> | null {
       if (!outdated.signal.aborted) setPlan(reply);
     });
     return () => outdated.abort();
-  }, [url, JSON.stringify(matrix)]);
+  }, [url, JSON.stringify(matrix), secret.value]);
   return plan;
 }
 
