@@ -274,7 +274,7 @@ it.each([
   expect(response.json()).toMatchObject({ code: 'NOT_FOUND', detail: expect.stringContaining('SEATLOG_LAB=1') });
 });
 
-it('changes nothing but the ghost buyers without the operator secret, also in lab mode', async () => {
+it('W25: changes nothing but the ghost buyers without the operator secret, also in lab mode', async () => {
   const { app, routes, configuration } = fixture;
   configuration.SEATLOG_LAB = true;
   onTestFinished(() => void (configuration.SEATLOG_LAB = false));
