@@ -109,9 +109,17 @@ export interface LagFact {
   readonly nextOffset?: number;
 }
 
+export interface AcceptedFact {
+  readonly orderId: string;
+  readonly eventId: string;
+  readonly reservationIds: readonly string[];
+}
+
 export interface AuditFacts {
   /** Responses that clients received; null without a journal. */
   readonly journal: readonly JournalEntry[] | null;
+  /** Without a journal: the orders whose responses Redis still has. They are read before the database and the log. */
+  readonly accepted?: readonly AcceptedFact[];
   readonly database: DatabaseFacts;
   readonly log: LogFacts;
   readonly provider?: ProviderFacts;

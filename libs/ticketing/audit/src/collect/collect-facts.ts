@@ -8,7 +8,7 @@ import type { JournalEntry } from '../journal.ts';
 import { collectLostAddresses } from './address-facts.ts';
 import { collectDatabase } from './database-facts.ts';
 import { collectLags } from './lag-facts.ts';
-import { collectLocks } from './lock-facts.ts';
+import { collectAccepted, collectLocks } from './lock-facts.ts';
 import { collectLog } from './log-facts.ts';
 import { collectProvider, type ProviderOptions } from './provider-facts.ts';
 import type { Scope } from './scopes.ts';
@@ -25,7 +25,9 @@ export async function collectFacts(
   scope?: Scope,
 ): Promise<AuditFacts> {
   await using client = connect(endpoints.brokers);
-  // First, so that the database has the effect of every record that counts as read.
+  // Before the log is read, so that it has every one of these orders that is not lost.
+  const accepted = journal === null ? await collectAccepted(endpoints.redisUrl, scope?.eventIds) : [];
+  // Before the database, so that it has the effect of every record that counts as read.
   const lags = await collectLags(client);
   const hasDiverged = await hasLogDiverged(endpoints.databaseUrl, client);
   const database = await collectDatabase(endpoints.databaseUrl, scope?.eventIds);
@@ -38,7 +40,17 @@ export async function collectFacts(
   const truncatedTopics = isLost ? new Set(OTHER_TOPICS) : log.truncatedTopics;
   const provider = await collectProvider(client, { database, log }, endpoints, scope);
   const lostAddresses = await collectLostAddresses(endpoints, { database, log });
-  return { journal, database, log: { ...log, truncatedTopics }, locks, lags, provider, hasDiverged, lostAddresses };
+  return {
+    journal,
+    accepted,
+    database,
+    log: { ...log, truncatedTopics },
+    locks,
+    lags,
+    provider,
+    hasDiverged,
+    lostAddresses,
+  };
 }
 
 export function connect(brokers: string): KafkaClient {

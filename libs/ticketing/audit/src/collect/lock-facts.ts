@@ -1,6 +1,6 @@
-import { eventIdOf } from '@seatlog/booking';
+import { eventIdOf, reservationIdOf } from '@seatlog/booking';
 import { SeatLock } from '@seatlog/seat-lock';
-import type { LockFact } from '../facts.ts';
+import type { AcceptedFact, LockFact } from '../facts.ts';
 
 /** Required by the client, but the audit does not lock anything. */
 const UNUSED_TTL_MS = 1_000;
@@ -8,12 +8,7 @@ const UNUSED_TTL_MS = 1_000;
 const COMMAND_TIMEOUT_MS = 30_000;
 
 export async function collectLocks(redisUrl: string, seatIds: readonly string[]): Promise<readonly LockFact[]> {
-  const locks = await SeatLock.connect({
-    url: redisUrl,
-    clientName: 'seatlog-audit',
-    lockTtlMs: UNUSED_TTL_MS,
-    commandTimeoutMs: COMMAND_TIMEOUT_MS,
-  });
+  const locks = await connect(redisUrl);
   try {
     const found: LockFact[] = [];
     for (const ofEvent of Map.groupBy(seatIds, eventIdOf).values()) {
@@ -29,4 +24,33 @@ export async function collectLocks(redisUrl: string, seatIds: readonly string[])
   } finally {
     await locks.close();
   }
+}
+
+/** Without `eventIds`, it reads the orders of all events. */
+export async function collectAccepted(redisUrl: string, eventIds?: readonly string[]): Promise<AcceptedFact[]> {
+  const wanted = eventIds && new Set(eventIds);
+  const locks = await connect(redisUrl);
+  try {
+    // A scan can return a key twice.
+    const found = new Map<string, AcceptedFact>();
+    for await (const orders of locks.acceptedOrders()) {
+      for (const { orderId, eventId, seats } of orders) {
+        if (wanted?.has(eventId) === false) continue;
+        const reservationIds = seats.map(({ seatId }) => reservationIdOf(orderId, seatId));
+        found.set(orderId, { orderId, eventId, reservationIds });
+      }
+    }
+    return [...found.values()];
+  } finally {
+    await locks.close();
+  }
+}
+
+function connect(url: string): Promise<SeatLock> {
+  return SeatLock.connect({
+    url,
+    clientName: 'seatlog-audit',
+    lockTtlMs: UNUSED_TTL_MS,
+    commandTimeoutMs: COMMAND_TIMEOUT_MS,
+  });
 }
