@@ -221,6 +221,16 @@ export interface PackedHallsTable {
   file_digest: string | null;
 }
 
+export interface LastEventFilesTable {
+  event_id: string;
+  event_created_at: Date;
+  edition: number;
+  details: JSONColumnType<object>;
+  prices: string;
+  blocked: string;
+  bytes: Buffer;
+}
+
 export interface UnfinishedEventsTable {
   event_id: string;
 }
@@ -300,6 +310,7 @@ export interface BookingSchema {
   event_moves: EventMovesTable;
   event_parts: EventPartsTable;
   packed_halls: PackedHallsTable;
+  last_event_files: LastEventFilesTable;
   unfinished_events: UnfinishedEventsTable;
   log_positions: LogPositionsTable;
   log_losses: LogLossesTable;

@@ -19,7 +19,8 @@ type PackedSeat = Partial<Omit<HallSeat, 'seatId' | 'seatLabel'> & { readonly se
 
 /**
  * A hall in a few kilobytes, so that a service can keep those of all events. Its prices are enough to sell its seats.
- * The database stores this form, so a change of it needs a migration that empties the table `packed_halls`.
+ * The database stores this form, so a change of it needs a migration that empties the tables `packed_halls` and
+ * `last_event_files`.
  */
 export class PackedHall {
   /** Of the seats for sale. */
