@@ -33,6 +33,7 @@ export interface DemoOptions extends Omit<SettingFlags, 'eventIds'> {
   readonly minIsr?: number | undefined;
   readonly partitions?: number | undefined;
   readonly ownEvents?: TicketingOptions['ownEvents'];
+  readonly unreadableEvents?: TicketingOptions['unreadableEvents'];
   readonly restore?: TicketingOptions['restore'];
   readonly rebuild?: TicketingOptions['rebuild'];
   readonly data?: string | undefined;
@@ -60,7 +61,7 @@ const DEFAULT_SETTINGS = {
 
 /** Runs until `signal` aborts. */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
-  const ownIds = (options.ownEvents ?? []).map(({ details }) => details.eventId);
+  const ownIds = ownEventIds(options);
   const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
   for (const warning of warnings) printLog(`  ! ${warning}`);
   const browserUrls = readBrowserUrls();
@@ -83,6 +84,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     simulated: options.simulated,
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
+    unreadableEvents: options.unreadableEvents,
     restore: options.restore,
     rebuild: options.rebuild,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0 },
@@ -108,6 +110,10 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   await stack.stop();
   printLog('Stopped.');
   return 0;
+}
+
+function ownEventIds({ ownEvents = [], unreadableEvents = [] }: DemoOptions): string[] {
+  return [...ownEvents.map(({ details }) => details), ...unreadableEvents].map(({ eventId }) => eventId);
 }
 
 /** The topic may be that of an earlier run. */

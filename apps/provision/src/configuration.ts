@@ -21,7 +21,9 @@ export const configurationSchema = z.object({
     .describe(
       'Refuses SEED_DEMO_EVENT, and marks the database as that of a public shop, on which no demo starts. Only `false` removes the mark.',
     ),
-  EVENTS_FOLDER: field.path.optional().describe('Folder whose event files are applied, as by `seatlog events apply`.'),
+  EVENTS_FOLDER: field.path
+    .optional()
+    .describe('Folder of event files. New files and edits are applied at each start.'),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),

@@ -6,8 +6,9 @@
  */
 import { withPublicChecks } from '@seatlog/booking/public-shop';
 import { isMarkedPublic, openDatabase, PublicDatabaseError, setPublicMark } from '@seatlog/booking-database';
-import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
+import { eventFilesIn, formatProblem, readDemoEvents, readStartFiles } from '@seatlog/event-files';
 import {
+  applyAtStart,
   type ApplyProgress,
   createTicketingTopics,
   DEFAULT_PARTITIONS,
@@ -88,11 +89,16 @@ try {
   // After the migration, because the services of this release wait for that, and a bad file must not hold them up.
   const folder = configuration.EVENTS_FOLDER;
   const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];
-  const own = readEventFiles(paths, (warning) => logger.warn(formatProblem(warning)));
+  const own = readStartFiles(paths, (warning) => logger.warn(formatProblem(warning)));
   watch.markDone('reading the files');
   const demoEvents = SEED_DEMO_EVENT ? readDemoEvents() : [];
   const applied = [
-    ...(await runStep('the events', () => putEventsOnSale(DATABASE_URL, own, { onProgress }))),
+    ...(await runStep('the events', () =>
+      applyAtStart({ databaseUrl: DATABASE_URL, brokers: BROKERS }, own, {
+        warn: (message) => logger.warn(message),
+        onProgress,
+      }),
+    )),
     ...(await runStep('the events of the demo', () =>
       putEventsOnSale(DATABASE_URL, demoEvents, { onlyNew: true, onProgress }),
     )),

@@ -83,12 +83,12 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');
       const restore = restoreOf(context, flags);
       const simulated = await simulatedOf(flags);
-      const ownEvents = flags.event && (await import('../events/run-events.ts')).readFiles(context, flags.event);
+      const events = flags.event && (await import('./own-events.ts')).readOwnEvents(context, flags.event, flags);
       context.failureCode = 1;
       const { signal } = context.terminal;
       if (flags.build) await (await import('@seatlog/local-stack')).buildApps(signal);
       const { runDemo, runSmokeCommand } = await import('@seatlog/demo');
-      const options = { ...flags, restore, ownEvents, simulated, secure, fresh, workers: Math.max(1, flags.workers) };
+      const options = { ...flags, restore, ...events, simulated, secure, fresh, workers: Math.max(1, flags.workers) };
       context.exitCode = await (smoke ? runSmokeCommand : runDemo)(options, signal);
     });
 }

@@ -96,7 +96,7 @@ export async function initEvent(
 }
 
 /** Reads event files and prints their warnings. */
-export function readFiles(context: Context, files: readonly string[]): EventFile[] {
+function readFiles(context: Context, files: readonly string[]): EventFile[] {
   return readEventFiles(files, (warning) => context.note(`warning: ${formatProblem(warning)}`));
 }
 

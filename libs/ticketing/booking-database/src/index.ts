@@ -36,6 +36,7 @@ export {
   type CatalogueSeat,
   countSeats,
   findSeats,
+  type HallRows,
   type LiveReservation,
   readCatalogueDigest,
   readEvent,
@@ -46,6 +47,7 @@ export {
   readSeats,
   readStoredHall,
   type StoredLogo,
+  toHall,
 } from './catalogue/read-catalogue.ts';
 export { checkDatabase, DatabaseRefusedError } from './connection/check-database.ts';
 export { isMarkedPublic, PublicDatabaseError, setPublicMark } from './connection/public-mark.ts';

@@ -18,4 +18,5 @@ export {
   readEventFile,
   readEventFiles,
 } from './read-event-file.ts';
+export { readStartFiles } from './read-start-files.ts';
 export { SCHEMA_FILE, checkPlan, starterEvent } from './starter-event.ts';

@@ -4,9 +4,10 @@
  * ```ts
  * await migrate(databaseUrl);
  * await createTicketingTopics(brokers, 3);
- * await putEventsOnSale(databaseUrl, [readEventFile('winter-jazz.yaml')]);
+ * await applyAtStart({ databaseUrl, brokers }, readStartFiles(['events'], warn), { warn });
  * ```
  */
+export { applyAtStart, type StartFiles } from './events/apply-at-start.ts';
 export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-definitions.ts';
 export { summarizeEvent } from './events/event-changes.ts';
 export { demoEvent, EventRefusedError, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';

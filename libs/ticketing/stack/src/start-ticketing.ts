@@ -9,12 +9,14 @@ import { readDemoEvents } from '@seatlog/event-files';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { print } from '@seatlog/local-stack';
 import {
+  applyAtStart,
   createTicketingTopics,
   EventRefusedError,
   type EventToSeed,
   migrate,
   putEventsOnSale,
   putOnSale,
+  type StartFiles,
 } from '@seatlog/provisioning';
 import { databaseConsumers, PositionRepository, skipMissingRecords } from '@seatlog/recovery';
 import { CommandError, inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
@@ -31,8 +33,10 @@ const REDIS_TIMEOUT_MS = 30_000;
 export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
-  /** Events of files to create or change. */
+  /** Events of files. A start creates them, or applies what was edited in their files. */
   readonly ownEvents?: readonly (EventDefinition | PackedEvent)[] | undefined;
+  /** Files that stop the start unless the shop has their events. */
+  readonly unreadableEvents?: StartFiles['unreadable'];
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
   /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */
@@ -44,7 +48,16 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
 }
 
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
-  const { events, ownEvents = [], partitions, expectsCrowd = false, restore, rebuild = false, ...stack } = options;
+  const {
+    events,
+    ownEvents = [],
+    unreadableEvents = [],
+    partitions,
+    expectsCrowd = false,
+    restore,
+    rebuild = false,
+    ...stack
+  } = options;
   await checkExternalServices(stack.external ?? {});
   if (stack.external?.databaseUrl !== undefined) await refusePublicShop(stack.external.databaseUrl);
   const restores = rebuild || restore !== undefined;
@@ -81,9 +94,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         await restore?.(endpoints, dataDirectory);
         const isNewShop = isNewDatabase && !restores;
         if (isNewShop && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
-        await putEventsOnSale(databaseUrl, ownEvents).catch((error: unknown) => {
-          throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
-        });
+        await applyOwnEvents(endpoints, { events: ownEvents, unreadable: unreadableEvents }, stack.onProgress);
         if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
         for (const event of events ?? []) await putOnSale(databaseUrl, event);
         const { redisUrl } = stack.external ?? {};
@@ -101,6 +112,17 @@ async function refusePublicShop(databaseUrl: string): Promise<void> {
   if (await isMarkedPublic(database)) {
     throw new CommandError('DATABASE_URL names the database of a public shop. Unset it, or name another database.');
   }
+}
+
+async function applyOwnEvents(
+  endpoints: { readonly databaseUrl: string; readonly brokers: string },
+  files: StartFiles,
+  onProgress: StackOptions['onProgress'],
+): Promise<void> {
+  const warn = (detail: string): void => onProgress?.({ step: 'events', state: 'started', detail });
+  await applyAtStart(endpoints, files, { warn }).catch((error: unknown) => {
+    throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
+  });
 }
 
 /** External brokers keep the records of earlier demos and load tests, which a new database would otherwise replay. */

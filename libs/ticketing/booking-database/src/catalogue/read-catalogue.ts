@@ -4,7 +4,7 @@ import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/def
 import { type Selectable, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
-import type { SeatsTable } from '../schema.ts';
+import type { EventsTable, SeatsTable } from '../schema.ts';
 
 export type CatalogueEvent = StoredEvent;
 export type CatalogueSeat = HallSeat;
@@ -107,13 +107,22 @@ export async function readHall(database: BookingDatabase, eventId: string): Prom
     .orderBy('row_name')
     .orderBy('number')
     .execute();
-  const described = new Map(event.sections.map((section) => [section.name, section]));
-  const groups = [...Map.groupBy(rows, ({ section }) => section)].map(([name, ofSection]) => ({
+  return toHall({ ...event, seats: rows });
+}
+
+/** The seats are those that are not removed, in the order of the hall. */
+export interface HallRows extends Pick<Selectable<EventsTable>, 'sections' | 'drawing'> {
+  readonly seats: readonly Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>[];
+}
+
+export function toHall({ sections, drawing, seats }: HallRows): Hall {
+  const described = new Map(sections.map((section) => [section.name, section]));
+  const groups = [...Map.groupBy(seats, ({ section }) => section)].map(([name, ofSection]) => ({
     section: { name, ...described.get(name), ...(ofSection[0]?.ordinal === null ? { hasGaps: true } : {}) },
     ofSection,
   }));
   return {
-    ...event.drawing,
+    ...drawing,
     sections: groups.map(({ section }) => section),
     seats: groups.flatMap(({ section, ofSection }) => ofSection.map((row) => toSeat(row, section))),
   };

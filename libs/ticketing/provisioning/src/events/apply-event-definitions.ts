@@ -28,6 +28,8 @@ export interface DefinitionOptions {
   /** Leaves an event as it is if it exists. */
   readonly onlyNew?: boolean | undefined;
   readonly onProgress?: ((progress: ApplyProgress) => void) | undefined;
+  /** Decides what a file changes. By default, the event becomes what the file describes. */
+  readonly plan?: (database: BookingDatabase, file: PackedEvent) => Promise<EventPlan>;
 }
 
 /** What remains of a plan until all files are checked. The halls of a whole season would not fit in memory unpacked. */
@@ -54,8 +56,16 @@ export async function applyEventDefinitions(
   return outcomes;
 }
 
+function planOf(
+  database: BookingDatabase,
+  file: PackedEvent,
+  { plan, onlyNew }: DefinitionOptions,
+): Promise<EventPlan> {
+  return plan?.(database, file) ?? planEvent(database, file, onlyNew === true);
+}
+
 async function check(database: BookingDatabase, file: PackedEvent, options: DefinitionOptions): Promise<Step> {
-  const { edit, ...plan } = await planEvent(database, file, options.onlyNew === true);
+  const { edit, ...plan } = await planOf(database, file, options);
   options.onProgress?.({ type: 'checked', eventId: file.details.eventId });
   return { ...plan, file, size: edit && sizeOf(edit.event), grows: edit !== undefined && grows(edit) };
 }
@@ -87,11 +97,8 @@ async function withLimits(
   });
 }
 
-function store(
-  database: BookingDatabase,
-  step: Step,
-  { onProgress, onlyNew }: DefinitionOptions,
-): Promise<EventOutcome> {
+function store(database: BookingDatabase, step: Step, options: DefinitionOptions): Promise<EventOutcome> {
+  const { onProgress } = options;
   const { eventId } = step.outcome;
   const onWait = (): void => onProgress?.({ type: 'waiting', eventId });
   onProgress?.({ type: 'storing', eventId });
@@ -106,7 +113,7 @@ function store(
       return result;
     };
     // A change is planned again, because the sale has gone on since the check.
-    const plan = step.size === undefined ? step : await planEvent(transaction, step.file, onlyNew === true);
+    const plan = step.size === undefined ? step : await planOf(transaction, step.file, options);
     return execute({ ...yielding, inOwnTransaction }, plan);
   });
 }

@@ -183,7 +183,7 @@ function drawingOf({ categories, areas, stage, sections }: Hall): string {
 }
 
 /** JSON with sorted keys, because the database does not keep their order. */
-function canonical(value: unknown): string {
+export function canonical(value: unknown): string {
   return JSON.stringify(value, (_, member: unknown) =>
     typeof member === 'object' && member !== null && !Array.isArray(member)
       ? Object.fromEntries(Object.entries(member).sort(([a], [b]) => (a < b ? -1 : 1)))

@@ -73,7 +73,11 @@ export async function planEvent(database: BookingDatabase, file: PackedEvent, on
   return { outcome: toOutcome(wanted, edit), revision, digest, ...(edit.changes.length > 0 && { edit }) };
 }
 
-async function leaveAsItIs(database: BookingDatabase, known: CatalogueEvent, notes: string[]): Promise<EventPlan> {
+export async function leaveAsItIs(
+  database: BookingDatabase,
+  known: CatalogueEvent,
+  notes: string[],
+): Promise<EventPlan> {
   const { eventId, revision } = known;
   const { seats } = await database
     .selectFrom('seats')

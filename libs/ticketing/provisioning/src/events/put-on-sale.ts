@@ -29,6 +29,14 @@ export async function putEventsOnSale(
 ): Promise<EventOutcome[]> {
   if (events.length === 0) return [];
   await using database = openForSeeding(databaseUrl);
+  return await applyOrThrow(database, events, options);
+}
+
+export async function applyOrThrow(
+  database: BookingDatabase,
+  events: readonly (EventDefinition | PackedEvent)[],
+  options: DefinitionOptions,
+): Promise<EventOutcome[]> {
   const results = await applyEventDefinitions(database, events, options);
   const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
     ofEvent.map((refusal) => `${eventId}: ${refusal}`),
@@ -37,6 +45,6 @@ export async function putEventsOnSale(
   return results;
 }
 
-function openForSeeding(url: string): BookingDatabase {
+export function openForSeeding(url: string): BookingDatabase {
   return openDatabase({ url, applicationName: 'seatlog-seed', statementTimeoutMs: SEED_TIMEOUT_MS });
 }
