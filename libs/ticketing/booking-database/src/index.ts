@@ -102,7 +102,6 @@ export { lockLedger } from './orders/lock-ledger.ts';
 export { OrderRepository } from './orders/order-repository.ts';
 export { committedAt, type ReservationTimes } from './orders/read-order-times.ts';
 export type { OrderState, ReservationRecord } from './orders/read-order.ts';
-export { writeLedger } from './orders/write-ledger.ts';
 export { listenForOutbox, type OutboxListener } from './outbox/listen-for-outbox.ts';
 export { OutboxRepository } from './outbox/outbox-repository.ts';
 export { claimOutbox, deleteFromOutbox, type OutboxMessage } from './outbox/outbox.ts';
