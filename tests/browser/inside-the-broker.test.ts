@@ -150,16 +150,16 @@ describe('inside the broker', { tags: 'chromium' }, () => {
     const notice = page.getByText('To change anything here');
     await notice.getByText('docker compose logs provision').waitFor();
     const start = await highWatermarkOf(0);
-    const sendRecord = () => page.getByRole('button', { name: /^Send/ }).first().click();
-    await sendRecord();
+    const sendRecords = () => click(page, 'Send 5 records');
+    await sendRecords();
     await page.getByLabel('Operator secret').waitFor();
     expect(await highWatermarkOf(0)).toBe(start);
 
     const tab = await page.context().newPage();
     await tab.goto(`${system.url}/sale#secret=${system.stack.endpoints.operatorSecret}`);
     await notice.waitFor({ state: 'detached' });
-    await sendRecord();
-    await watermark(page, start + 1);
+    await sendRecords();
+    await watermark(page, start + 5);
   });
 
   it('loads at most 130 kB for its first view', async () => {
