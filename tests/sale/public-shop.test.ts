@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 const SHOP = {
   PUBLIC_SHOP: 'true',
   BROKERS: '127.0.0.1:1',
-  DATABASE_URL: 'postgres://seatlog@127.0.0.1:1/seatlog',
+  DATABASE_URL: 'postgres://seatlog@127.0.0.1:1/seatlog?sslmode=disable',
   REDIS_URL: 'redis://127.0.0.1:1',
   TOKEN_SECRET: 'a secret of thirty-two characters',
   SHOP_URL: 'https://tickets.example.org',
@@ -37,7 +37,7 @@ it.each([
     { PROTECT_CONSOLE: 'false', SEATLOG_LAB: '1', STAGE_URL: 'http://127.0.0.1:1', LAB_URL: 'http://127.0.0.1:1' },
   ],
   ['fulfilment', { MAX_MAILS_PER_RECIPIENT: '0', MAX_MAILS_PER_ADDRESS: '0' }],
-  ['provision', { SEED_DEMO_EVENT: 'true' }],
+  ['provision', { DATABASE_URL: 'postgres://seatlog@127.0.0.1:1/seatlog', SEED_DEMO_EVENT: 'true' }],
 ] as const)('E14: %s refuses to start, and names each variable with its remedy', (service, variables) => {
   const file = service === 'provision' ? join(repositoryRoot, 'apps/provision/src/main.ts') : programFile(service);
   const { status, stdout, stderr } = spawnSync(process.execPath, [file], {

@@ -36,7 +36,7 @@ it('E14: doctor prints the checks of a public shop, and tries the stores, the pr
     BROKERS: cluster.bootstrapServers,
     PUBLIC_SHOP: 'true',
     CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
-    DATABASE_URL: stored.url,
+    DATABASE_URL: `${stored.url}?sslmode=disable`,
     REDIS_URL: redisUrl,
     PAYMENT_SIMULATOR_URL: simulator.url,
     SMTP_URL: `smtp://shop:right@127.0.0.1:${port}?requireTLS=false`,

@@ -99,7 +99,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     await child.stop();
     throw error;
   }
-  return childServer(child, { url: `${origin}/${database}`, adminUrl, port });
+  return childServer(child, { url: `${origin}/${database}?sslmode=disable`, adminUrl, port });
 }
 
 function settings(values: Readonly<Record<string, string | number>>): string[] {

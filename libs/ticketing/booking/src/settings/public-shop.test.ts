@@ -24,6 +24,12 @@ it('E14: the switch sets the limits, requires sessions and protects the console,
 
 it.each([
   [{ PRODUCER_ACKS: '0' }, ['PRODUCER_ACKS']],
+  [{ DATABASE_URL: 'postgres://shop:sslmode=a@db/shop' }, ['DATABASE_URL']],
+  [{ DATABASE_URL: 'postgres://db/shop?sslmode=&application_name=shop' }, ['DATABASE_URL']],
+  [{ DATABASE_URL: 'postgres://db/shop?application_name=shop&sslmode=verify-full' }, []],
+  [{ DATABASE_URL: 'postgres://db/shop?sslmode=disable' }, []],
+  [{ DATABASE_URL: 'postgres://db/shop?ssl=true' }, []],
+  [{ DATABASE_URL: 'postgres://shop@/shop?host=/var/run/postgresql' }, []],
   [{ PARTITION_KEY: 'event' }, ['PARTITION_KEY']],
   [{ PRODUCER_ACKS: 'all', PARTITION_KEY: 'section', SEATLOG_LAB: false }, []],
 ])('E14: with %o, the booking API refuses %o', (settings, subjects) => {

@@ -37,6 +37,7 @@ export const DEMO_EVENT_IDS: readonly string[] = [
 export interface PublicSettings extends Readonly<Partial<Record<Limit, number | undefined>>> {
   readonly PUBLIC_SHOP?: boolean | undefined;
   readonly CLIENT_ADDRESS_HEADER?: string | undefined;
+  readonly DATABASE_URL?: string | undefined;
   readonly STRIPE_SECRET_KEY?: string | undefined;
   readonly PROTECT_CONSOLE?: boolean | undefined;
   readonly SEATLOG_LAB?: boolean | undefined;
@@ -76,6 +77,9 @@ export interface EventCheck {
   readonly find: (event: PublicEvent, settings: PublicSettings) => readonly PublicFault[];
 }
 
+/** Unlike psql, the driver does not try TLS unless the URL asks for it. A Unix socket needs none. */
+const CHOOSES_TLS = /[?&](sslmode=\w|ssl=(true|1)(&|$)|host=(\/|%2F))/;
+
 const faultIf = (isFaulty: boolean, subject: string, problem: string, remedy: string): PublicFault[] =>
   isFaulty ? [{ subject, problem, remedy }] : [];
 
@@ -104,6 +108,17 @@ export const SETTING_CHECKS: readonly PublicCheck[] = [
         'CLIENT_ADDRESS_HEADER',
         "is not set, so the shop cannot know a buyer's address",
         'name the header that your proxy ends with that address, such as x-forwarded-for (see docs/kubernetes.md#the-ingress-controller)',
+      ),
+  },
+  {
+    title: 'DATABASE_URL says whether to use TLS',
+    services: ['booking-api', 'console', 'fulfilment', 'provision'],
+    find: ({ DATABASE_URL: url }) =>
+      faultIf(
+        url !== undefined && !CHOOSES_TLS.test(url),
+        'DATABASE_URL',
+        "has no sslmode, so the buyers' data would travel in plain text",
+        'add sslmode=verify-full to the URL, or sslmode=disable if nobody else can read that network',
       ),
   },
   {
