@@ -1,8 +1,9 @@
 import { StandardSchemaValidationPipe } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
+import { reservationCreatedEvents } from '@seatlog/booking';
 import { CatalogueRepository, TicketRepository } from '@seatlog/booking-database';
-import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { created, databaseFixture, NOW, orderOf } from '@seatlog/booking-database/testing';
 import { seedEvent } from '@seatlog/provisioning';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { expect, it } from 'vitest';
@@ -10,7 +11,7 @@ import { OrdersController } from './orders.controller.ts';
 
 const OPERATOR_SECRET = 'a secret of thirty-two characters';
 
-it('E12: filters orders by event, and lists featured events first and past ones last', async () => {
+it('E12: filters orders by event and channel, and lists featured events first and past ones last', async () => {
   await using resources = new AsyncDisposableStack();
   const { database, apply } = resources.use(await databaseFixture());
   const providers = [
@@ -40,4 +41,9 @@ it('E12: filters orders by event, and lists featured events first and past ones 
     { eventId: 'gala', isFeatured: false },
     { eventId: 'past' },
   ]);
+
+  const issued = { paymentReference: 'guest', lockedUntil: NOW, occurredAt: NOW };
+  await apply(...created(orderOf('guest-fa28d', 1, 2)), ...reservationCreatedEvents(orderOf('guest', 1, 3), issued));
+  expect((await get('?search=Guest')).orders).toMatchObject([{ issuedAs: 'guest' }]);
+  expect((await get('?search=guest-fa28d')).orders).toMatchObject([{ issuedAs: null }]);
 });

@@ -5,7 +5,7 @@ const KEY = 'seatlog.user';
 
 /** Returns the `userId` of this browser. It is random, because it stays in the log, which a name must not. */
 export function identifyBuyer(): string {
-  const userId = browserStorage.getItem(KEY) ?? `guest-${randomHex(3).slice(0, 5)}`;
+  const userId = browserStorage.getItem(KEY) ?? `buyer-${randomHex(3).slice(0, 5)}`;
   browserStorage.setItem(KEY, userId);
   return userId;
 }

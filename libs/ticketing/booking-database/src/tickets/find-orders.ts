@@ -1,5 +1,5 @@
 /** The search for orders. Each step runs only if the cheaper ones before it have not given the answer. */
-import { roughPattern, searchForm, searchPattern } from '@seatlog/booking';
+import { issueKindOf, roughPattern, searchForm, searchPattern } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 
@@ -11,7 +11,8 @@ const ORDER_NUMBER_LENGTH = 8;
 export interface OrderSearch {
   /**
    * Every word must occur in the name, the address or the user id, or begin the order id or a payment's reference. If a
-   * word is the complete address, number or reference of some matching orders, only those are found.
+   * word is the complete address, number or reference of some matching orders, only those are found. `guest` and
+   * `box-office` mean the orders that were issued as such, and not a part of a user id.
    */
   readonly text: string;
   /** Default: all events. */
@@ -85,6 +86,7 @@ function isInContact(word: string): Sql {
 /** The payments also have the duplicates of an order. */
 function isInOrder(typed: string, isOfEvent: Sql): Sql {
   const word = searchForm(typed);
+  if (issueKindOf(word) !== null) return sql`o.payment_reference = ${word}`;
   const isInIds = sql`strpos(lower(o.user_id), ${word}) > 0 OR ${idBeginsWith(word)}`;
   if (!canBeReference(word)) return isInIds;
   return sql`${isInIds} OR starts_with(lower(o.payment_reference), ${word})
