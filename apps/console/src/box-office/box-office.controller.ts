@@ -9,7 +9,7 @@ import {
   type SeatOffer,
 } from '@seatlog/contracts';
 import { SeatLock } from '@seatlog/seat-lock';
-import { describeSeat, performanceName } from '@seatlog/seating-plans';
+import { describeTicketPlace, performanceName } from '@seatlog/seating-plans';
 import { z } from 'zod';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { requireEvent } from '../http/require-event.ts';
@@ -51,7 +51,7 @@ export class BoxOfficeController {
       const state = STATES[locks[index]?.state ?? 'FREE'];
       return {
         seatId,
-        place: describeSeat(seat),
+        place: describeTicketPlace(seat),
         row,
         label,
         price,

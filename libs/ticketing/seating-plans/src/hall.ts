@@ -174,6 +174,13 @@ export function describeSeat({ sectionLabel, rowLabel, seatLabel, standing }: Se
   return `${sectionLabel}, ${rowLabel === '' ? '' : `row ${rowLabel}, `}seat ${seatLabel}`;
 }
 
+/** Like `describeSeat`, but a standing place has the number from its id, so that a buyer can tell two tickets apart. */
+export function describeTicketPlace(seat: SeatLabels & Pick<HallSeat, 'seatId'>): string {
+  if (!seat.standing) return describeSeat(seat);
+  // Only an area of more than 10,000 places has a second row.
+  return `${describeSeat(seat)} place ${seat.seatId.replace(/^.*:[^-]+-(1-)?/, '')}`;
+}
+
 const NO_FLAGS: readonly SeatFlag[] = [];
 
 /** Returns a seat that is labelled like its id, and has no position. */

@@ -2,6 +2,7 @@
 export {
   type AreaShape,
   describeSeat,
+  describeTicketPlace,
   type EventDetails,
   type Hall,
   type HallArea,
@@ -26,6 +27,7 @@ export { HallLayout, type LayoutRow, type LayoutSection, type PriceClass } from 
 export { groupSeats } from './neighbours.ts';
 export { showOrganiser } from './organiser.ts';
 export { type Performance, performanceName, venueClock } from './performance-name.ts';
+export { type SaleState, saleStateAt, type SaleTimes } from './sale-state.ts';
 export type { Area } from './scenery.ts';
 export { createSeatingPlan } from './seating-plan.ts';
 export { formatVenueTime } from './venue-time.ts';
