@@ -71,7 +71,7 @@ it('E23: exports orders and totals that agree, keeps the box office apart, and k
   await database
     .updateTable('reservations')
     .set({ admitted_at: new Date(NOW) })
-    .where('seat_id', '=', 'gala:A-1-2')
+    .where('seat_id', 'in', ['gala:A-1-2', 'gala:A-1-3'])
     .execute();
   await new ContactRepository(database).add(
     new Map([[online.orderId, { name: '=1+1;"Zoë"', email: '-a@example.org' }]]),
@@ -85,7 +85,7 @@ it('E23: exports orders and totals that agree, keeps the box office apart, and k
       Name: '',
       Email: '',
       Channel: 'box-office',
-      Seats: 'A, row 1, seat 3 (cancelled)',
+      Seats: 'A, row 1, seat 3 (cancelled after its admission)',
       Net: '0.00',
       Payment: '',
       Note: '',
@@ -106,6 +106,7 @@ it('E23: exports orders and totals that agree, keeps the box office apart, and k
     'box-office 1 2 0 1 EUR 0,00 0,00 0,00 135,00 45,00 90,00',
     'total 4 6 1 1 EUR 90,00 0,25 0,25 135,00 45,00 179,50',
   ]);
+  expect(await new TicketRepository(database).countAdmissions('gala')).toEqual({ sold: 6, admitted: 1 });
   for (const file of ['orders', 'totals']) expect((await get(`gala/${file}.csv?decimal=x`)).statusCode).toBe(400);
   expect((await get('gala/totals.csv')).body).toMatch(/^\ufeff"Channel".*\r\n/);
   expect([(await get('gala/orders.csv', 'wrong')).statusCode, (await get('other/orders.csv')).statusCode]).toEqual([

@@ -98,12 +98,17 @@ function rowOf(order: TicketOrder, figures: OrderFigures, times: Intl.DateTimeFo
     order.status.toLowerCase(),
     order.name ?? '',
     order.email ?? '',
-    order.tickets.map(({ place, state }) => (state === 'cancelled' ? `${place} (cancelled)` : place)).join(' | '),
+    order.tickets.map(describeTicket).join(' | '),
     ...cellsOf((name) => figures[name], order.currency),
     kind === null ? (paymentReference ?? '') : '',
     isSimulatedPayment(paymentReference) ? 'simulated payment' : '',
     ...declaredDetails.map(({ name }) => formatDetail(order, name)),
   ];
+}
+
+function describeTicket({ place, state, admittedAt }: TicketOrder['tickets'][number]): string {
+  if (state !== 'cancelled') return place;
+  return `${place} (cancelled${admittedAt === null ? '' : ' after its admission'})`;
 }
 
 function cellsOf(read: (name: Figure) => number, currency: string): CsvRow {

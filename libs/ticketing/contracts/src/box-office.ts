@@ -60,6 +60,7 @@ export interface OrderFigures {
   readonly orders: number;
   /** Valid ones, including those that are admitted. */
   readonly tickets: number;
+  /** Of the valid ones. */
   readonly admitted: number;
   readonly cancelled: number;
   /** By the payment provider. */

@@ -1,6 +1,6 @@
 /** What an organiser counts of orders. The totals are sums of the same query, so the two always agree. */
 import { type IssueKind, issueKinds } from '@seatlog/booking';
-import type { ChannelTotals, OrderFigures } from '@seatlog/contracts';
+import type { ChannelTotals, DoorCounts, OrderFigures } from '@seatlog/contracts';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { isIssued } from '../payments/reconcile-payments.ts';
@@ -18,6 +18,10 @@ const FIGURES = Object.entries({
   boxOfficeReturned: sql`CASE WHEN ${isIssued} THEN tickets.cancelled_price END`,
 } satisfies Record<keyof OrderFigures, unknown>);
 
+/** A ticket that was cancelled after its admission counts only as cancelled, so no more are admitted than valid. */
+const TICKET_COUNTS = sql`
+  count(*) FILTER (WHERE reason IS NULL) AS live, count(admitted_at) FILTER (WHERE reason IS NULL) AS admitted`;
+
 /** The seats of an order that is pending or rejected have never been tickets. */
 function figuresBy(
   key: RawBuilder<unknown>,
@@ -28,7 +32,7 @@ function figuresBy(
     SELECT ${key} AS key, ${sql.join(sums)} FROM orders
     LEFT JOIN payments ON reference = payment_reference AND payments.order_id = orders.id
     CROSS JOIN LATERAL (
-      SELECT count(*) FILTER (WHERE reason IS NULL) AS live, count(admitted_at) AS admitted, count(reason) AS cancelled,
+      SELECT ${TICKET_COUNTS}, count(reason) AS cancelled,
              sum(price) AS price, sum(price) FILTER (WHERE reason IS NOT NULL) AS cancelled_price
       FROM reservations WHERE order_id = orders.id AND orders.status IN ('CONFIRMED', 'CANCELLED')
     ) AS tickets
@@ -57,4 +61,11 @@ export async function readTotals(
   return channels.flatMap((channel) =>
     rows.flatMap(({ key, ...figures }) => (key === channel ? { channel, ...figures } : [])),
   );
+}
+
+export async function countAdmissions(database: BookingDatabase, eventId: string): Promise<DoorCounts> {
+  const { rows } = await sql<{ live: number; admitted: number }>`
+    SELECT ${TICKET_COUNTS} FROM reservations WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(database);
+  const { live = 0, admitted = 0 } = rows[0] ?? {};
+  return { sold: live, admitted };
 }

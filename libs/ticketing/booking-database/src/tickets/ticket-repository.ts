@@ -1,6 +1,6 @@
-import { describeSeat, type SeatFlag, type Venue } from '@seatlog/seating-plans';
+import { describeTicketPlace, type SeatFlag, type Venue } from '@seatlog/seating-plans';
 import { type Contact, sortForm, type StoredOrder, surnameOf } from '@seatlog/booking';
-import type { ChannelTotals, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
+import type { ChannelTotals, DoorCounts, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import { type CatalogueEvent, findSeats, readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
@@ -9,7 +9,7 @@ import { orderFields } from '../orders/ledger-rows.ts';
 import { hasOpenDispute } from '../payments/payments.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
 import { findOrderIds, type OrderSearch } from './find-orders.ts';
-import { readOrderFigures, readTotals } from './order-figures.ts';
+import { countAdmissions, readOrderFigures, readTotals } from './order-figures.ts';
 
 export interface StoredTicket {
   readonly reservationId: string;
@@ -76,7 +76,7 @@ export class TicketRepository {
       venue: describeVenue(events.get(order.eventId)?.venue ?? null),
       tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
         const seat = seats.get(row.seatId);
-        const place = seat === undefined ? row.seatId : describeSeat(seat);
+        const place = seat === undefined ? row.seatId : describeTicketPlace(seat);
         const state = stateOf(row, order);
         return { ...row, place, flags: seat?.flags, state, disputed: state === 'valid' && order.dispute === 'open' };
       }),
@@ -145,11 +145,8 @@ export class TicketRepository {
     return readTotals(this.#database, eventId, options);
   }
 
-  async countAdmissions(eventId: string): Promise<{ sold: number; admitted: number }> {
-    const { rows } = await sql<{ sold: number; admitted: number }>`
-      SELECT count(*) AS sold, count(admitted_at) AS admitted
-      FROM reservations WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(this.#database);
-    return rows[0] ?? { sold: 0, admitted: 0 };
+  countAdmissions(eventId: string): Promise<DoorCounts> {
+    return countAdmissions(this.#database, eventId);
   }
 
   admit(scan: Scan): Promise<Admission | null> {
