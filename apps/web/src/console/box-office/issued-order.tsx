@@ -36,9 +36,7 @@ export function IssuedOrder({
 function headingOf(order: OperatorOrder | null): string {
   if (order === null || order.status === 'PENDING') return 'The order is in the log, and waits for the database …';
   if (order.status !== 'CONFIRMED') return `The order is ${order.status.toLowerCase()}, so its tickets are not valid`;
-  return order.issuedAs === 'guest'
-    ? 'The guest tickets are issued'
-    : `The tickets are issued. Take ${totalOf(order, order.tickets)}`;
+  return order.issuedAs === 'guest' ? 'The guest tickets are issued' : `The tickets are issued. Take ${totalOf(order)}`;
 }
 
 export function TicketLink({ url }: { readonly url: string }) {

@@ -7,7 +7,7 @@ import { formatDateTime } from '../../page/formats.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import { OrderPayments } from './order-payments.tsx';
-import { buyerOf, describeMail, describeTicket, statusOf, totalOf } from './order-texts.ts';
+import { buyerOf, describeMail, describeTicket, seatsOf, statusOf, totalOf } from './order-texts.ts';
 import styles from './orders.module.css';
 
 const POLL_MS = 2000;
@@ -35,7 +35,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
           <bdi>{buyerOf(order)}</bdi>: {statusOf(order).toLowerCase()}
         </>
       }
-      lead={`${order.performance}, ${totalOf(order, order.tickets)}. ${describeOrigin(order)}.`}
+      lead={`${order.performance}, ${totalOf(order)}. ${describeOrigin(order)}.`}
     >
       <FailureMessage failure={failure} />
       {order.details?.map((line) => (
@@ -135,14 +135,12 @@ function Link({ orderId }: { readonly orderId: string }) {
 function Cancellation({ order, onChange }: PartProps) {
   const [isAsking, setAsking] = useState(false);
   const { post, failure, isInFlight } = useAction();
-  const live = order.tickets.filter(({ state }) => state !== 'cancelled');
-  const amount = totalOf(order, live);
-  const action = order.issuedAs === null ? 'Cancel and refund' : 'Cancel the tickets';
-  const money = {
-    online: `The buyer gets ${amount} back.`,
-    'box-office': `The box office must pay ${amount} back itself.`,
-    guest: '',
-  }[order.issuedAs ?? 'online'];
+  const live = seatsOf(order);
+  const amount = totalOf(order);
+  const isFree = live.every((ticket) => ticket.amount === 0);
+  const isRefunded = order.issuedAs === null && !isFree;
+  const action = isRefunded ? 'Cancel and refund' : 'Cancel the tickets';
+  const money = isRefunded ? `The buyer gets ${amount} back.` : `The box office must pay ${amount} back itself.`;
   const cancel = async () => {
     setAsking(false);
     await post(`/api/orders/${order.orderId}/cancellation`);
@@ -160,13 +158,13 @@ function Cancellation({ order, onChange }: PartProps) {
             <b>{order.performance}</b>
           </p>
           <p>
-            {money} The tickets become invalid, and the seats are on sale again unless they are blocked.
+            {!isFree && money} The tickets become invalid, and the seats are on sale again unless they are blocked.
             {live.some(({ state }) => state === 'admitted') && <b> Guests of this order have already been admitted.</b>}
             {live.some(({ disputed }) => disputed) && <b> The refund waits for the end of the dispute.</b>}
           </p>
           <div class="actions">
             <button type="button" class="button main" onClick={() => void cancel()}>
-              {order.issuedAs === null ? `${action} ${amount}` : action}
+              {isRefunded ? `${action} ${amount}` : action}
             </button>
             <button type="button" class="button" data-focus onClick={() => setAsking(false)}>
               Keep it
@@ -180,11 +178,12 @@ function Cancellation({ order, onChange }: PartProps) {
 
 function Mails({ order, onChange }: PartProps) {
   const { post, failure, isInFlight } = useAction();
+  const [typed, setTyped] = useState<string | null>(null);
+  const email = typed ?? order.email ?? '';
+  const isReplacing = order.email !== null && email.trim() !== order.email;
   const send = async (event: Event) => {
     event.preventDefault();
-    await post(`/api/orders/${order.orderId}/mails`, {
-      email: new FormData(event.currentTarget as HTMLFormElement).get('email'),
-    });
+    await post(`/api/orders/${order.orderId}/mails`, { email });
     onChange();
   };
   return (
@@ -199,13 +198,24 @@ function Mails({ order, onChange }: PartProps) {
         <form class={styles['form']} onSubmit={(event) => void send(event)}>
           <label>
             Address
-            <input class="field" name="email" inputMode="email" required defaultValue={order.email ?? ''} />
+            <input
+              class="field"
+              name="email"
+              inputMode="email"
+              required
+              value={email}
+              aria-describedby="replacing"
+              onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            />
           </label>
           <button type="submit" class="button" aria-disabled={isInFlight}>
             Send the tickets
           </button>
         </form>
       )}
+      <p id="replacing" class={isReplacing ? 'message' : undefined} role="status">
+        {isReplacing && `Sending replaces the order's address. ${order.email} will get no more mail about this order.`}
+      </p>
       <FailureMessage failure={failure} />
     </section>
   );

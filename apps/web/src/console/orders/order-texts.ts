@@ -4,6 +4,7 @@ import { formatDateTime, formatMoney } from '../../page/formats.ts';
 type Tickets = OperatorOrder['tickets'];
 
 const STATUSES = { PENDING: 'Pending', CONFIRMED: 'Confirmed', REJECTED: 'Rejected', CANCELLED: 'Cancelled' } as const;
+const CHANNELS = { online: 'Online', guest: 'Guest', 'box-office': 'Box office' } as const;
 const MAIL_KINDS = {
   confirmation: 'Tickets',
   links: 'Links to the tickets',
@@ -23,8 +24,21 @@ const MAIL_STATUSES = {
 export const buyerOf = ({ name, userId }: OperatorOrder): string => name ?? userId;
 export const statusOf = ({ status }: OperatorOrder): string => STATUSES[status];
 
-export function totalOf({ currency }: OperatorOrder, tickets: Tickets): string {
-  return formatMoney({ amount: tickets.reduce((sum, { amount }) => sum + amount, 0), currency });
+export const channelOf = ({ issuedAs }: OperatorOrder): string => CHANNELS[issuedAs ?? 'online'];
+
+/** The seats that an order still has. One that has ended shows those that it had. */
+export function seatsOf({ status, tickets }: OperatorOrder): Tickets {
+  return status === 'CONFIRMED' ? tickets.filter(({ state }) => state !== 'cancelled') : tickets;
+}
+
+/** Such as `2`, or `2 (1 returned)`. */
+export function countSeats(order: OperatorOrder): string {
+  const { length } = seatsOf(order);
+  return length === order.tickets.length ? String(length) : `${length} (${order.tickets.length - length} returned)`;
+}
+
+export function totalOf(order: OperatorOrder, tickets: Tickets = seatsOf(order)): string {
+  return formatMoney({ amount: tickets.reduce((sum, { amount }) => sum + amount, 0), currency: order.currency });
 }
 
 export function describeTicket({ state, reason, admittedAt, gate, disputed }: Tickets[number]): string {

@@ -6,7 +6,7 @@ import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
 import { countOf, formatDateTime } from '../../page/formats.ts';
 import { QrCode } from '../../page/qr-code.tsx';
 import { usePolled } from '../../page/use-polled.ts';
-import { buyerOf, statusOf, totalOf } from './order-texts.ts';
+import { buyerOf, channelOf, countSeats, statusOf, totalOf } from './order-texts.ts';
 import styles from './orders.module.css';
 
 export default function OrdersPage() {
@@ -82,7 +82,7 @@ function OrderTable({ orders }: { readonly orders: readonly OperatorOrder[] }) {
       <table class={`rows ${styles['table']}`}>
         <thead>
           <tr>
-            {['Order', 'Buyer', 'Email', 'Event', 'Seats', 'Total', 'Status', 'Placed'].map((name) => (
+            {['Order', 'Buyer', 'Email', 'Event', 'Channel', 'Seats', 'Total', 'Status', 'Placed'].map((name) => (
               <th key={name} scope="col">
                 {name}
               </th>
@@ -102,8 +102,9 @@ function OrderTable({ orders }: { readonly orders: readonly OperatorOrder[] }) {
               </td>
               <td>{order.email}</td>
               <td class={styles['performance']}>{order.performance}</td>
-              <td>{order.tickets.length}</td>
-              <td>{totalOf(order, order.tickets)}</td>
+              <td>{channelOf(order)}</td>
+              <td>{countSeats(order)}</td>
+              <td>{totalOf(order)}</td>
               <td>{statusOf(order)}</td>
               <td>{formatDateTime(order.createdAt)}</td>
             </tr>
