@@ -1,5 +1,5 @@
 import type { MailboxEntry, MailMessage } from '@seatlog/contracts';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { saveFile } from '../../page/download.ts';
 import { formatDateTime } from '../../page/formats.ts';
@@ -13,9 +13,12 @@ const LEAD = 'Mails of test events stay here, and all others unless SMTP_URL is 
 export default function MailboxPage() {
   const { value: mails, failure } = usePolled<readonly MailboxEntry[]>('/api/mailbox', POLL_MS);
   const [chosenId, choose] = useState<number | null>(null);
+  // The mail that opens by itself stays when newer ones arrive.
+  const firstId = useRef<number | undefined>(undefined);
   if (mails === null) return <Loading failure={failure} />;
-  const open = mails.find(({ mailId }) => mailId === chosenId) ?? mails[0];
-  if (open === undefined) {
+  firstId.current ??= mails[0]?.mailId;
+  const openId = chosenId ?? firstId.current;
+  if (openId === undefined || mails.length === 0) {
     return (
       <Page
         title="Mailbox"
@@ -34,7 +37,7 @@ export default function MailboxPage() {
         <ul aria-label="Mails">
           {mails.map(({ mailId, to, subject, createdAt }) => (
             <li key={mailId}>
-              <button type="button" aria-current={mailId === open.mailId} onClick={() => choose(mailId)}>
+              <button type="button" aria-current={mailId === openId} onClick={() => choose(mailId)}>
                 <b>{subject}</b>
                 <span>
                   {to.address}, {formatDateTime(createdAt)}
@@ -43,7 +46,7 @@ export default function MailboxPage() {
             </li>
           ))}
         </ul>
-        <Mail key={open.mailId} mailId={open.mailId} />
+        <Mail key={openId} mailId={openId} />
       </div>
     </Page>
   );
