@@ -23,8 +23,14 @@ export function useAction(): Action {
     setFailure(null);
     const reply = await sendRequest<T>(url, { method: 'POST', body });
     setInFlight((all) => all.filter((other) => other !== request));
-    if (!reply.ok) setFailure(reply);
+    if (!reply.ok) setFailure(withDoubt(reply, 'This may have been done.', 'Check that before you try again.'));
     return reply.ok ? reply.value : null;
   };
   return { isInFlight: inFlight.length > 0, failure, post };
+}
+
+/** A request without a response may have been processed, so its failure must not read as if nothing had happened. */
+export function withDoubt(failure: Failure, doubt: string, hint: string): Failure {
+  const detail = `${doubt} The console has not responded.`;
+  return { ...failure, problem: failure.problem ?? { code: 'NO_RESPONSE', detail, hint } };
 }

@@ -6,12 +6,16 @@ import { countOf, formatMoney } from '../../page/formats.ts';
 import { type Failure, isRefusal, sendRequest } from '../../page/http.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { FailureMessage, Loading, Page } from '../page.tsx';
+import { withDoubt } from '../use-action.ts';
 import styles from './box-office.module.css';
 import { IssuedOrder } from './issued-order.tsx';
 import { SeatButtons } from './seat-buttons.tsx';
 
 const POLL_MS = 2000;
 const KINDS: Readonly<Record<IssueKind, string>> = { 'box-office': 'Sold at the box office', guest: 'Guest, free' };
+
+const MAY_BE_ISSUED = 'The tickets may have been issued.';
+const SEND_AGAIN = 'Send the form again as it is: that issues nothing twice.';
 
 /** `randomUUID` exists only with HTTPS. */
 const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
@@ -151,7 +155,7 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
 /** The hints of the booking API are for programs. */
 function explained(failure: Failure, chosen: readonly OfferedSeat[]): Failure {
   const { problem } = failure;
-  if (problem === null) return failure;
+  if (problem === null) return withDoubt(failure, MAY_BE_ISSUED, SEND_AGAIN);
   const say = (detail: string, hint: string): Failure => ({ ...failure, problem: { ...problem, detail, hint } });
   const detail = problem.detail.replace(/\.?$/, '.');
   switch (problem.code) {
@@ -169,6 +173,8 @@ function explained(failure: Failure, chosen: readonly OfferedSeat[]): Failure {
     case 'OPERATOR_REQUIRED':
       return say(detail, problem.hint);
     default:
-      return say(detail, isRefusal(failure) ? '' : 'Send the form again as it is: that issues nothing twice.');
+      return isRefusal(failure) && problem.code !== 'IDEMPOTENCY_IN_FLIGHT'
+        ? say(detail, '')
+        : say(`${MAY_BE_ISSUED} ${detail}`, SEND_AGAIN);
   }
 }
