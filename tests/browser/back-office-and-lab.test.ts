@@ -75,6 +75,7 @@ describe('the console', { tags: 'chromium' }, () => {
     await lost.getByText('If this address has tickets').waitFor();
     await expectAccessible(lost);
     await office.getByText('The links to your tickets').first().waitFor();
+    await office.getByRole('heading', { name: /^Your ticket for/ }).waitFor();
 
     const door = await openPage(`${bookingApiUrl}/door#secret=${doorSecret}`, {
       viewport: { width: 390, height: 780 },
@@ -90,9 +91,20 @@ describe('the console', { tags: 'chromium' }, () => {
     await door.keyboard.type(`${code}\n`);
     await door.getByRole('heading', { name: 'Already used' }).waitFor();
     await expectAccessible(door);
+    const scan = async (typed: string) =>
+      (await Promise.all([door.waitForRequest(/scans$/), door.keyboard.type(`${typed}\n`)]))[0].postDataJSON();
+    await door.getByLabel('Name of this door').focus();
+    expect(await scan(`North${code}`)).toMatchObject({ code, gate: 'North' });
+    expect(await door.getByLabel('Name of this door').inputValue()).toBe('North');
+    await click(door, 'Undo the admission …');
+    await door.getByRole('dialog').waitFor();
+    expect(await scan(code)).toMatchObject({ code });
+    await door.getByRole('dialog').waitFor({ state: 'detached' });
 
     await office.goto(`${system.url}/orders?search=muller`);
     await office.getByRole('row', { name }).getByRole('link').click();
+    await office.getByLabel('Address').fill('ben@example.org');
+    await office.getByText("replaces the order's address. anna@example.org").waitFor();
     await click(office, 'Cancel and refund …');
     await click(office, 'Cancel and refund €25');
     await office.getByText(/Refund notice.*mailbox/).waitFor();
@@ -131,6 +143,9 @@ describe('the console', { tags: 'chromium' }, () => {
       .click();
     await office.getByLabel('Name').fill(name);
     await expectAccessible(office);
+    await office.route('**/api/sale/*/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await office.getByRole('button', { name: /^Issue 1 ticket for/ }).click();
+    await office.getByText('The tickets may have been issued.').waitFor();
     await office.getByRole('button', { name: /^Issue 1 ticket for/ }).dblclick();
     const ticket = await openPage(
       (await office.getByRole('link', { name: /^Open the tickets/ }).getAttribute('href'))!,

@@ -116,12 +116,13 @@ export class DoorController {
     return this.catalogue.events
       .map(({ event }) => event)
       .toSorted((a, b) => a.startsAt.getTime() - b.startsAt.getTime())
-      .map(({ eventId, name, startsAt, timeZone }) => ({
+      .map(({ eventId, name, startsAt, timeZone, cancelledAt }) => ({
         eventId,
         name,
         when: formatVenueTime(startsAt, timeZone),
         startsAt: startsAt.toISOString(),
         timeZone,
+        isCancelled: Boolean(cancelledAt),
       }));
   }
 

@@ -103,6 +103,7 @@ export interface DoorEvent {
   readonly when: string;
   readonly startsAt: string;
   readonly timeZone: string;
+  readonly isCancelled: boolean;
 }
 
 /** `GET /door/events/:id` */

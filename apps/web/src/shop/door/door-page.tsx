@@ -17,11 +17,10 @@ import { GuestList, SearchProgress } from './guest-list.tsx';
 import { ScanOutcomes } from './scan-outcome.tsx';
 import { Scanner } from './scanner.ts';
 import { type AdmittedTicket, UndoDialog } from './undo-dialog.tsx';
+import { SCANNED, useKeyboardScanner } from './use-keyboard-scanner.ts';
 import { browserStorage } from '../../page/storage.ts';
 
 const POLL_MS = 15_000;
-/** A long word with digits and without an @ is a scanned code, whether or not it is one of ours. */
-const SCANNED = /^(?=.*\d)[^\s@]{40,}$/;
 
 rememberSecret('seatlog.door-secret');
 
@@ -73,7 +72,7 @@ function EventChoice({
       <p>{events.length === 0 ? 'There is no event to come.' : 'Which event is this door for?'}</p>
       <SearchedEvents events={events} textOf={({ name, when }) => `${name} ${when}`}>
         {(shown) =>
-          shown.map(({ eventId, name, when }) => (
+          shown.map(({ eventId, name, when, isCancelled }) => (
             <button
               key={eventId}
               type="button"
@@ -83,6 +82,7 @@ function EventChoice({
             >
               <b>{name}</b>
               <small>{when}</small>
+              {isCancelled && <small class={styles['cancelled']}>Cancelled</small>}
             </button>
           ))
         }
@@ -111,8 +111,10 @@ function Door({ event }: { readonly event: DoorEvent }) {
   const scan = (code: string) => void scanner.scan(code, gate.peek()).then(refresh);
   const scanNext = (code: string) => {
     setSearch('');
+    setUndoing(null);
     scan(code);
   };
+  useKeyboardScanner(scanNext);
   const enter = (text: string) => {
     if (SCANNED.test(text)) return scanNext(text);
     // Some scanners send a second Enter, which must not remove the result.
@@ -138,6 +140,11 @@ function Door({ event }: { readonly event: DoorEvent }) {
           <b>{`${formatNumber(counts.value.admitted)} of ${formatNumber(counts.value.sold)} admitted`}</b>
         )}
       </p>
+      {event.isCancelled && (
+        <p class="message alarm" role="alert">
+          This event has been cancelled.
+        </p>
+      )}
       <ScanOutcomes
         scans={scanner.scans.value}
         onRetry={(failed) => void scanner.retry(failed).then(refresh)}
@@ -208,11 +215,11 @@ function Settings({ event, onProblem }: { readonly event: DoorEvent; readonly on
   );
 }
 
-/** One field for keyboard scanners, which type a code and press Enter, and for people. */
+/** One field for names and for codes that are pasted, or that a scanner enters without key events. */
 function CodeOrSearch({ onEnter }: { readonly onEnter: (text: string) => void }) {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
-    // A scanner types wherever the focus is, and its Enter would press a focused button.
+    // The staff can type a name without choosing the field first.
     const takeFocus = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
       if (/^\w$/.test(key) && !ctrlKey && !metaKey && !(target instanceof HTMLInputElement)) input.current?.focus();
     };
