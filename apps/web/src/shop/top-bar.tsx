@@ -1,6 +1,6 @@
 import { Icon } from '../theme/icon.tsx';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';
-import { tickets } from './tickets/ticket-store.ts';
+import { countValidTickets } from './tickets/ticket-store.ts';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 import styles from './top-bar.module.css';
@@ -17,7 +17,7 @@ export function TopBar({ isTickets = false }: { readonly isTickets?: boolean }) 
         <span>Seatlog</span>
       </a>
       <a href="/tickets" aria-current={isTickets ? 'page' : undefined}>
-        {texts.tickets(tickets.value.filter(({ isCancelled }) => !isCancelled).length)}
+        {texts.tickets(countValidTickets())}
       </a>
       {consoleUrl !== null && (
         <a class={styles['console']} href={consoleUrl}>

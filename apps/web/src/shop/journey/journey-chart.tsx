@@ -9,9 +9,10 @@ export function JourneyChart({ diagram }: { readonly diagram: JourneyDiagram }) 
   const span = ticks.at(-1) ?? 1;
   const at = (time: number) => `${(time / span) * 100}%`;
   // A tick next to the time of the response would overlap its label. The first one has a longer text.
-  const minDistance = (tick: number) => span / (tick === 0 || isNarrow.value ? 4 : 10);
+  const minDistance = (tick: number) => span / (tick === 0 ? 4 : 10);
   const isClear = (tick: number) => respondedAt === null || Math.abs(tick - respondedAt) > minDistance(tick);
-  const labels = ticks.filter(isClear);
+  // A phone has room for two labels, and shows that of the response in a line of its own.
+  const labels = isNarrow.value ? [0, span] : ticks.filter(isClear);
   const labelWithUnit = labels[0] === 0 ? 0 : span;
   return (
     <ol class={styles['journey']}>

@@ -78,7 +78,7 @@ export const journeyTexts = {
     value < 1000 ? `${value < 100 ? ms(value) : value.toFixed(0)} ms` : `${(value / 1000).toFixed(1)} s`,
   headline: ({ shownAt, end, returned }: Outcome, isRefund: boolean) => {
     if (!isRefund) return shownAt === null ? `${ms(end)} ms so far` : `${ms(shownAt)} ms from click to seat map`;
-    const money = { refund: 'Refunded', release: 'Not charged', none: 'The refund is on its way' }[returned ?? 'none'];
+    const money = { refund: 'Refunded', release: 'Not charged', none: 'The order has ended' }[returned ?? 'none'];
     return shownAt === null ? money : `${money}, and the seats are free again after ${ms(shownAt)} ms`;
   },
   waited: (respondedAt: number) => `You waited ${ms(respondedAt)} ms. The rest ran in the background.`,

@@ -24,7 +24,8 @@ interface CancelDialogProps {
 export function CancelDialog({ performance, seats, isChoice, currency, card, onConfirm, onClose }: CancelDialogProps) {
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const chosen = seats.filter(({ seatId }) => !isChoice || ticked.includes(seatId));
-  const amount = formatMoney({ amount: chosen.reduce((sum, seat) => sum + seat.amount, 0), currency });
+  const total = chosen.reduce((sum, seat) => sum + seat.amount, 0);
+  const amount = total === 0 ? null : formatMoney({ amount: total, currency });
   const toggle = (seatId: string): void =>
     setTicked(ticked.includes(seatId) ? ticked.filter((other) => other !== seatId) : [...ticked, seatId]);
   return (
@@ -51,7 +52,7 @@ export function CancelDialog({ performance, seats, isChoice, currency, card, onC
           disabled={chosen.length === 0}
           onClick={() => onConfirm(chosen.map(({ seatId }) => seatId))}
         >
-          {isChoice ? texts.returnChosen(chosen.length, amount) : texts.yes(amount)}
+          {isChoice ? texts.returnChosen(amount) : texts.yes(amount)}
         </button>
         <button type="button" class="button" data-focus onClick={onClose}>
           {texts.no}

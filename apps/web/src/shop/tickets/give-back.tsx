@@ -1,7 +1,7 @@
 import type { ReservationStatus } from '@seatlog/contracts';
 import { useState } from 'preact/hooks';
 import { CancelDialog } from './cancel-dialog.tsx';
-import { hasEnded, type Order } from './order.ts';
+import { type Order, remainingSeats } from './order.ts';
 import styles from './refunds.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 import { useIsSlow } from './use-is-slow.ts';
@@ -20,10 +20,11 @@ interface GiveBackProps {
 /** The buttons that cancel an order and that return single seats (P14). A used ticket cannot be given back. */
 export function GiveBack({ order, status, performance, placeOf, card, onAccepted }: GiveBackProps) {
   const [asking, setAsking] = useState<'all' | 'some' | null>(null);
-  const remaining = status.seats.filter((seat) => !hasEnded(seat));
+  const remaining = remainingSeats(status);
   const seats = remaining
     .filter(({ admitted }) => !admitted)
     .map(({ seatId, price }) => ({ seatId, place: placeOf(seatId), amount: price.amount }));
+  const isFree = seats.every(({ amount }) => amount === 0);
   const cancellation = order.cancellation.value;
   const isBusy = cancellation !== null;
   const isSlow = useIsSlow(isBusy, SLOW_MS);
@@ -35,7 +36,7 @@ export function GiveBack({ order, status, performance, placeOf, card, onAccepted
   return (
     <div class={styles['buttons']}>
       {status.status === 'CONFIRMED' && remaining.length > 1 && seats.length > 0 && button('some', texts.returnSome)}
-      {seats.length === remaining.length && button('all', isBusy ? texts.cancelling : texts.cancel)}
+      {seats.length === remaining.length && button('all', isBusy ? texts.cancelling : texts.cancel(isFree))}
       {isBusy && isSlow && (
         <p class="message" role="status">
           {texts.slowCancellation[cancellation]}

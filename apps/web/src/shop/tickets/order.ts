@@ -1,7 +1,8 @@
-/** Follows an order until it has its tickets and its refunds are final, and gives back its seats. */
+/** Follows an order until it has ended and its refunds are final, and gives back its seats. */
 import { signal, type Signal } from '@preact/signals';
 import type { OrderTickets, Problem, ReservationStatus } from '@seatlog/contracts';
 import { isRefusal, pause, pauseAfter, sendRequest, type Reply } from '../../page/http.ts';
+import { pauseUntilWake } from '../../page/wake.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
 
 export class Order {
@@ -17,6 +18,8 @@ export class Order {
   readonly cancellation: Signal<'sending' | 'accepted' | null> = signal(null);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
+  /** Increases when the event has been renamed or moved. */
+  readonly eventChanges = signal(0);
   readonly clock = new ServerClock();
   readonly #url: string;
   readonly #openedAt = performance.now();
@@ -25,6 +28,8 @@ export class Order {
   #follower = 0;
   /** Seats whose return has been accepted. */
   #givenBack: readonly string[] = [];
+  /** The event as the last two responses have described it. The seat map can learn of a change later than the first. */
+  #events: readonly string[] = [];
 
   constructor(token: string) {
     this.#url = `/reservations/${token}`;
@@ -33,28 +38,45 @@ export class Order {
   async follow(): Promise<void> {
     const follower = ++this.#follower;
     const startedAt = performance.now();
-    for (let refundPollMs = MIN_REFUND_POLL_MS; ; ) {
+    const isFollowing = (): boolean => this.#isOpen && follower === this.#follower;
+    let refundPollMs = MIN_REFUND_POLL_MS;
+    let isSettled = false;
+    while (isFollowing()) {
       const reply = await sendRequest<ReservationStatus>(`${this.#url}?with=tickets`);
-      if (!this.#isOpen || follower !== this.#follower) return;
+      if (!isFollowing()) return;
       if (!reply.ok && reply.problem?.code === 'NOT_FOUND') {
         this.isMissing.value = true;
         return;
       }
-      this.hasFailed.value = !reply.ok;
+      // A message about a routine poll would move the codes while they are scanned.
+      this.hasFailed.value = !reply.ok && !isSettled;
       if (reply.ok) this.clock.update(reply.serverTime ?? Number.NaN);
       if (reply.ok) this.#show(reply.value);
-      if (!reply.ok) await pauseAfter(reply);
+      if (!reply.ok) await (isSettled ? pauseUntilWake(RARE_POLL_MS) : pauseAfter(reply));
       else if (reply.value.status === 'PENDING' || this.#givenBack.length > 0) {
         await pause(reply.value.nextPollMs ?? cancellationPollMs(performance.now() - startedAt));
-      } else if (lacksTickets(reply.value)) await pause(TICKETS_POLL_MS);
+      } else if (lacksTickets(reply.value) && !isSettled) await pause(TICKETS_POLL_MS);
       else if (reply.value.seats.some(({ refund }) => refund === 'on-its-way' || refund === 'failed')) {
         await pause(refundPollMs);
         refundPollMs = Math.min(refundPollMs * 1.5, MAX_REFUND_POLL_MS);
-      } else return;
+      } else if (hasEnded(reply.value)) return;
+      else {
+        // The organiser can cancel the order, and the door can admit its tickets.
+        isSettled = true;
+        const hasCrowd = reply.value.maxSettlementDelayMs !== undefined;
+        const isIdle = performance.now() - startedAt > IDLE_MS;
+        await pauseUntilWake(hasCrowd || isIdle ? RARE_POLL_MS : SETTLED_POLL_MS);
+      }
     }
   }
 
   #show(current: ReservationStatus): void {
+    if (current.tickets) {
+      const { eventName, when, where } = current.tickets;
+      const event = JSON.stringify([eventName, when, where]);
+      if (this.#events.some((earlier) => earlier !== event)) this.eventChanges.value += 1;
+      this.#events = [...this.#events.slice(-1), event];
+    }
     this.status.value = current;
     if (!lacksTickets(current)) this.tickets.value = current.tickets ?? null;
     this.isDelayed.value = current.status === 'PENDING' && performance.now() - this.#openedAt > DELAYED_MS;
@@ -104,6 +126,11 @@ export function hasEnded({ status }: Pick<ReservationStatus, 'status'>): boolean
   return status === 'CANCELLED' || status === 'REJECTED';
 }
 
+/** The seats that an order still has. */
+export function remainingSeats({ seats }: ReservationStatus): ReservationStatus['seats'] {
+  return seats.filter((seat) => !hasEnded(seat));
+}
+
 export function lacksTickets({ status, tickets }: ReservationStatus): boolean {
   return status === 'CONFIRMED' && !tickets;
 }
@@ -114,4 +141,8 @@ const cancellationPollMs = (waitedMs: number): number => Math.min(100 + waitedMs
 const TICKETS_POLL_MS = 2000;
 const MIN_REFUND_POLL_MS = 200;
 const MAX_REFUND_POLL_MS = 15_000;
+/** A visible page asks this often for a valid order, and rarely during a crowd or after `IDLE_MS`. */
+const SETTLED_POLL_MS = 10_000;
+const RARE_POLL_MS = 60_000;
+const IDLE_MS = 600_000;
 const DELAYED_MS = 10_000;

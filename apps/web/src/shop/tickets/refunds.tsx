@@ -15,9 +15,16 @@ export function Refunds({ status, placeOf, card }: RefundsProps) {
   const paid = status.seats.filter((seat) => hasEnded(seat) && seat.price.amount > 0);
   const stateOf = ({ refund }: (typeof paid)[number]) =>
     status.issuedAs === undefined ? (refund ?? 'on-its-way') : 'box-office';
+  const free = hasEnded(status) ? [] : status.seats.filter((seat) => hasEnded(seat) && seat.price.amount === 0);
   const states = [...new Set(paid.map(stateOf))];
   return (
-    <div class={styles['refunds']} role="status">
+    <div class={styles['refunds']} role="status" tabIndex={-1} data-result>
+      {free.length > 0 && (
+        <div>
+          <b>{texts.returned}</b>
+          <p>{free.map(({ seatId }) => placeOf(seatId)).join('; ')}</p>
+        </div>
+      )}
       {states.map((state) => {
         const seats = paid.filter((seat) => stateOf(seat) === state);
         const amount = seats.reduce((sum, { price }) => sum + price.amount, 0);

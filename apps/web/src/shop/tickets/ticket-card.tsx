@@ -4,6 +4,7 @@ import { MiniMap } from '../../seat-map/mini-map.tsx';
 import { formatMoney, formatStart } from '../../page/formats.ts';
 import { Logo } from '../organiser.tsx';
 import { lengthOf } from '../text-length.ts';
+import { hasEnded, remainingSeats } from './order.ts';
 import { TicketPlaces } from './ticket-places.tsx';
 import type { StoredTicket } from './ticket-store.ts';
 import styles from './ticket-card.module.css';
@@ -23,13 +24,13 @@ interface TicketCardProps {
 export function TicketCard({ event, layout, status, stored, isSimulated }: TicketCardProps) {
   const { name, startsAt, timeZone, venue, organiser, currency } = event;
   const amount = formatMoney({ amount: status.seats.reduce((sum, { price }) => sum + price.amount, 0), currency });
+  const isEnded = hasEnded(status);
   // Returned seats are left out while the order has others.
-  const shown = status.seats.filter((seat) => status.status !== 'CONFIRMED' || seat.status === 'CONFIRMED');
+  const shown = isEnded ? status.seats : remainingSeats(status);
   const seats = shown.flatMap(({ seatId }) => layout?.seatOf(seatId) ?? []).sort((a, b) => a - b);
-  const hasEnded = status.status === 'CANCELLED' || status.status === 'REJECTED';
   const card = stored?.card ?? '';
   return (
-    <section class={styles['ticket']} aria-label={texts.ticket} data-ended={hasEnded}>
+    <section class={styles['ticket']} aria-label={texts.ticket} data-ended={isEnded}>
       <div>
         <header>
           {isSimulated && <p class={styles['simulated']}>{texts.simulated}</p>}
@@ -40,8 +41,8 @@ export function TicketCard({ event, layout, status, stored, isSimulated }: Ticke
         </header>
         {layout !== null && <TicketPlaces layout={layout} seats={seats} />}
         <dl class={styles['facts']}>
-          <dt>{hasEnded ? texts.total : texts.paid}</dt>
-          <dd>{hasEnded ? amount : texts.paidWith(amount, card, status.issuedAs)}</dd>
+          <dt>{isEnded ? texts.total : texts.paid}</dt>
+          <dd>{isEnded ? amount : texts.paidWith(amount, card, status.issuedAs)}</dd>
           <dt>{texts.order}</dt>
           <dd>
             <code>{status.orderId.slice(0, 8)}</code>

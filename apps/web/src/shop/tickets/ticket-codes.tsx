@@ -56,7 +56,9 @@ export function TicketCodes({ order, isUnavailable, event, layout, orderId }: Ti
               {order.simulated && <p class={styles['mark']}>{texts.simulated}</p>}
               {ticket.state === 'admitted' && <p class={styles['admitted']}>Admitted</p>}
               {ticket.disputed === true && <p>Not valid while the payment is disputed with your bank.</p>}
-              <p class={styles['printed']}>Order {orderId.slice(0, 8)}. This code admits one person, once.</p>
+              <p class={styles['printed']}>
+                Order {orderId.slice(0, 8)}.{opensDoor(ticket) && ' This code admits one person, once.'}
+              </p>
               {organiser !== undefined && (
                 <p class={styles['printed']}>
                   {texts.organiser}: {organiser.name}
@@ -71,12 +73,16 @@ export function TicketCodes({ order, isUnavailable, event, layout, orderId }: Ti
           <button type="button" class="button" onClick={() => print()}>
             Print
           </button>
-          <small>Show the code at the door. Each code admits one person, once.</small>
+          {order.tickets.some(opensDoor) && (
+            <small>Show the code at the door. Each code admits one person, once.</small>
+          )}
         </footer>
       )}
     </section>
   );
 }
+
+const opensDoor = ({ state, disputed }: Ticket): boolean => state === 'valid' && disputed !== true;
 
 function Code({ ticket: { code, place } }: { readonly ticket: Ticket }) {
   return code === null ? (

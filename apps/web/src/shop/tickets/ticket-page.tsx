@@ -1,6 +1,6 @@
 /** A ticket, the journey of its order, and its cancellation. */
 import type { ReservationStatus } from '@seatlog/contracts';
-import { useEffect, useMemo } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../../page/announcer.tsx';
 import { HallLayout, performanceName } from '@seatlog/seating-plans';
@@ -8,7 +8,7 @@ import { GhostBar } from '../ghost-bar.tsx';
 import { NotFound } from '../not-found.tsx';
 import { About } from '../organiser.tsx';
 import { TopBar } from '../top-bar.tsx';
-import { useTitle } from '../../page/use-title.ts';
+import { focusHeading, useTitle } from '../../page/use-title.ts';
 import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
@@ -16,7 +16,8 @@ import { lacksTickets, Order } from './order.ts';
 import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
 import { TicketCodes } from './ticket-codes.tsx';
-import { tickets, updateTicket } from './ticket-store.ts';
+import { eventOf, flagsOf, seatsOf } from './ticket-refresh.ts';
+import { keepTicket, tickets, updateTicket } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
 import { useHasPassed } from './use-has-passed.ts';
@@ -30,7 +31,7 @@ export function TicketPage({ params }: { readonly params?: Readonly<Record<strin
 function TicketOrder({ token }: { readonly token: string }) {
   const order = useMemo(() => new Order(token), [token]);
   const status = order.status.value;
-  const { event, plan, isLoading } = useTicketEvent(token, status?.eventId);
+  const { event, plan, isLoading } = useTicketEvent(token, status?.eventId, order.eventChanges.value);
   useEffect(() => {
     void order.follow();
     return () => order.close();
@@ -95,8 +96,10 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
   );
 
   useEffect(() => {
-    if (hasEnded) updateTicket(token, { isCancelled: true, isRejected: status === 'REJECTED' });
-  }, [status, hasEnded, token]);
+    if (event === null) updateTicket(token, flagsOf(current.status));
+    else keepTicket({ token, ...eventOf(event), ...seatsOf(current, layout), ...flagsOf(current.status) });
+  }, [token, event, layout, current]);
+  useResultInView(order.cancellation.value !== null, hasEnded);
 
   return (
     <>
@@ -124,7 +127,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
       {event !== null && <About plan={event} />}
       <IssuedNote status={current} />
       {order.refusal.value !== null && (
-        <p class="message alarm" role="alert">
+        <p class="message alarm" role="alert" tabIndex={-1} data-result>
           {texts.notCancelled(order.refusal.value)}
           <code>{order.refusal.value.code}</code>
         </p>
@@ -154,6 +157,20 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
       )}
     </>
   );
+}
+
+/** The buttons that give seats back are far below the result, and can disappear with it. */
+function useResultInView(isBusy: boolean, hasEnded: boolean): void {
+  const wasBusy = useRef(false);
+  useEffect(() => {
+    if (wasBusy.current && !isBusy) {
+      // A refusal comes after the refunds.
+      if (hasEnded) focusHeading();
+      else [...document.querySelectorAll<HTMLElement>('[data-result]')].at(-1)?.focus({ preventScroll: true });
+      document.activeElement?.scrollIntoView({ block: 'center' });
+    }
+    wasBusy.current = isBusy;
+  }, [isBusy, hasEnded]);
 }
 
 function Heading({ status: current, event }: Pick<TicketViewProps, 'status' | 'event'>) {

@@ -1,12 +1,18 @@
 /** Brings the browser's copy of the visitor's tickets up to date. */
-import type { ListedOrder, ReservationStatus } from '@seatlog/contracts';
+import type { EventSummary, ListedOrder, ReservationStatus, SeatingPlan } from '@seatlog/contracts';
+import type { HallLayout } from '@seatlog/seating-plans';
 import { sendRequest } from '../../page/http.ts';
+import { hallTexts } from '../../seat-map/hall-texts.ts';
+import { hasEnded, remainingSeats } from './order.ts';
 import { saveTickets, storedCardOf, type StoredTicket, tickets, updateTicket } from './ticket-store.ts';
+import { ticketTexts } from './tickets-texts.ts';
 
 const MAX_STATUS_READS = 20;
 
 /** `no-cookies` and `unavailable` say why the list may lack orders. */
 export type Listing = 'complete' | 'no-cookies' | 'unavailable';
+
+type StoredEvent = Pick<StoredTicket, 'eventId' | 'eventName' | 'startsAt' | 'timeZone'>;
 
 /** Adds the orders of the session. `readsOthers` also asks for the status of the tickets that only this browser has. */
 export async function refreshTickets(readsOthers = false): Promise<Listing> {
@@ -22,20 +28,45 @@ export async function refreshTickets(readsOthers = false): Promise<Listing> {
 
 async function refreshUnlisted(listed: readonly string[]): Promise<void> {
   const others = tickets.peek().filter(({ token, isCancelled }) => !isCancelled && !listed.includes(token));
-  for (const { token } of others.slice(0, MAX_STATUS_READS)) {
-    const reply = await sendRequest<ReservationStatus>(`/reservations/${token}`);
-    if (reply.ok) updateTicket(token, flagsOf(reply.value.status));
+  for (const { token, eventId, count } of others.slice(0, MAX_STATUS_READS)) {
+    const [order, event] = await Promise.all([
+      sendRequest<ReservationStatus>(`/reservations/${token}?with=tickets`),
+      sendRequest<EventSummary>(`/events/${eventId}`),
+    ]);
+    if (event.ok) updateTicket(token, eventOf(event.value));
+    if (!order.ok) continue;
+    // The stored text is shorter than the places of the codes, so it stays unless seats have been returned.
+    const isChanged = order.value.tickets && remainingSeats(order.value).length !== count;
+    updateTicket(token, { ...flagsOf(order.value.status), ...(isChanged && seatsOf(order.value)) });
   }
+}
+
+export function eventOf({ eventId, name, startsAt, timeZone }: EventSummary | SeatingPlan): StoredEvent {
+  return { eventId, eventName: name, startsAt, timeZone };
+}
+
+/** Without a plan, the codes name the seats. */
+export function seatsOf(
+  order: ReservationStatus,
+  layout: HallLayout | null = null,
+): Pick<StoredTicket, 'seats' | 'count'> {
+  const seatIds = remainingSeats(order).map(({ seatId }) => seatId);
+  const seats =
+    layout === null
+      ? seatIds.map((seatId) => ticketTexts.seatWithoutPlan(order.tickets ?? null, seatId)).join('; ')
+      : hallTexts.places(layout, seatIds);
+  return { seats, count: seatIds.length };
 }
 
 function toTicket(order: ListedOrder, stored: StoredTicket | undefined): StoredTicket {
   const { token, eventId, eventName, startsAt, timeZone, status } = order;
   const details = stored ?? { buyer: '', card: storedCardOf(order.orderId), timing: '', refundTiming: '' };
-  return { ...details, token, eventId, eventName, startsAt, timeZone, seats: placesOf(order), ...flagsOf(status) };
+  const seats = { seats: placesOf(order), count: order.seats.length };
+  return { ...details, token, eventId, eventName, startsAt, timeZone, ...seats, ...flagsOf(status) };
 }
 
-function flagsOf(status: ListedOrder['status']): Pick<StoredTicket, 'isCancelled' | 'isRejected'> {
-  return { isCancelled: status === 'CANCELLED' || status === 'REJECTED', isRejected: status === 'REJECTED' };
+export function flagsOf(status: ListedOrder['status']): Pick<StoredTicket, 'isCancelled' | 'isRejected'> {
+  return { isCancelled: hasEnded({ status }), isRejected: status === 'REJECTED' };
 }
 
 /** Joins the seats of a row: `A · row 4 · seats 18, 19`. */

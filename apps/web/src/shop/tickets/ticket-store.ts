@@ -18,6 +18,8 @@ export interface StoredTicket {
   readonly timeZone?: string | undefined;
   /** Such as `A · row 4 · seats 18, 19`. */
   readonly seats: string;
+  /** The number of those seats. A ticket of an earlier release has none, until it is refreshed. */
+  readonly count?: number;
   readonly buyer: string;
   /** Last digits of the card. */
   readonly card: string;
@@ -37,6 +39,17 @@ addEventListener('storage', ({ key }) => {
 
 export function storeTicket(ticket: StoredTicket): void {
   saveTickets([ticket, ...tickets.peek().filter(({ token }) => token !== ticket.token)]);
+}
+
+/** Adds a ticket that was opened by its link, or brings its copy up to date. */
+export function keepTicket(ticket: Omit<StoredTicket, 'buyer' | 'card' | 'timing' | 'refundTiming'>): void {
+  if (tickets.peek().some(({ token }) => token === ticket.token)) updateTicket(ticket.token, ticket);
+  else storeTicket({ buyer: '', card: '', timing: '', refundTiming: '', ...ticket });
+}
+
+/** Each seat is a ticket. */
+export function countValidTickets(): number {
+  return tickets.value.reduce((sum, { isCancelled, count = 1 }) => sum + (isCancelled ? 0 : count), 0);
 }
 
 export function updateTicket(token: string, changes: Partial<StoredTicket>): void {

@@ -1,6 +1,6 @@
 /** Texts of the list of tickets and of a single ticket. */
 import type { OrderTickets, Problem, ReservationStatus } from '@seatlog/contracts';
-import type { HallLayout } from '@seatlog/seating-plans';
+import { describeTicketPlace, type HallLayout } from '@seatlog/seating-plans';
 import { formatStart } from '../../page/formats.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 
@@ -64,6 +64,7 @@ export const ticketTexts = {
     `Many people are buying right now. Payments, refunds and e-mails can take up to ${Math.ceil(maxDelayMs / 60_000)} minutes longer. This does not affect your seats.`,
   paid: 'Paid',
   total: 'Total',
+  returned: 'Returned',
   refund: {
     'on-its-way': { title: 'Refund on its way', note: () => 'We are waiting for the payment provider to confirm it.' },
     refunded: {
@@ -117,22 +118,22 @@ export const ticketTexts = {
       }),
     )}`;
   },
+  /** The same text as beside its code. */
   seat: (layout: HallLayout, seatId: string) => {
     const seat = layout.seatOf(seatId);
     if (seat === null) return 'A seat that is no longer in the plan';
-    const { label, section } = layout.rowOf(seat);
-    const name = section.label.length > 1 ? section.label : `Section ${section.label}`;
-    if (section.isStanding) return `${name}, standing`;
-    return `${name}, ${label === '' ? '' : `row ${label}, `}seat ${layout.labelOf(seat)}`;
+    const { label: rowLabel, section } = layout.rowOf(seat);
+    const labels = { sectionLabel: section.label, rowLabel, seatLabel: layout.labelOf(seat) };
+    return describeTicketPlace({ ...labels, seatId, standing: section.isStanding });
   },
   /** An order without codes has only the ids of its seats, such as `gala:A-4-18`. */
   seatWithoutPlan: (codes: OrderTickets | null, seatId: string) =>
     codes?.tickets.find((ticket) => ticket.seatId === seatId)?.place ?? `Seat ${seatId.split(':').at(-1)}`,
-  cancel: 'Cancel and get a refund …',
+  cancel: (isFree: boolean) => (isFree ? 'Cancel the order …' : 'Cancel and get a refund …'),
   returnSome: 'Return single seats …',
   whichSeats: 'Which seats do you want to return?',
-  othersStay: 'You get their price back. Your other seats stay valid.',
-  returnChosen: (seats: number, amount: string) => (seats === 0 ? 'Return' : `Return and refund ${amount}`),
+  othersStay: 'Your other seats stay valid.',
+  returnChosen: (amount: string | null) => (amount === null ? 'Return' : `Return and refund ${amount}`),
   cancelling: 'Cancelling …',
   slowCancellation: {
     sending: "Your cancellation can't be confirmed at the moment. We keep trying, so please keep this page open.",
@@ -148,8 +149,11 @@ export const ticketTexts = {
 
   confirm: (seats: number) =>
     seats === 1 ? 'Cancel this seat?' : `Cancel ${seats === 2 ? 'both' : `all ${seats}`} seats?`,
-  consequence: (amount: string, card: string) =>
-    `You get ${amount} back${card === '' ? '' : ` on the card ending in ${card}`}. Somebody else can buy the seats at once.`,
-  yes: (amount: string) => `Cancel and refund ${amount}`,
+  /** The amount of free seats is null. */
+  consequence: (amount: string | null, card: string) =>
+    amount === null
+      ? 'Somebody else can book the seats at once.'
+      : `You get ${amount} back${card === '' ? '' : ` on the card ending in ${card}`}. Somebody else can buy the seats at once.`,
+  yes: (amount: string | null) => (amount === null ? 'Cancel the order' : `Cancel and refund ${amount}`),
   no: 'Keep them',
 };

@@ -14,17 +14,23 @@ export interface TicketEvent {
   readonly plan: SeatingPlan | null;
 }
 
-/** Only the seat map has the seating plan. It may be down or silent, so the API is asked for the event at the same time. */
+/**
+ * Only the seat map has the seating plan. It may be down or silent, so the API is asked for the event at the same time.
+ * Both are loaded again when `changes` increases.
+ */
 export function useTicketEvent(
   token: string,
   eventId: string | undefined,
+  changes: number,
 ): TicketEvent & { readonly isLoading: boolean } {
   const shop = settings.value;
   const handed = useMemo(() => takePlanOfOrder(token), [token]);
-  const isWanted = shop !== null && eventId !== undefined && handed === null;
-  const loaded = useLoaded<SeatingPlan>(isWanted ? `${shop.mapUrl}/halls/${eventId}` : null);
+  const isWanted = shop !== null && eventId !== undefined && (handed === null || changes > 0);
+  // The fragment is not sent.
+  const path = `${eventId}#${changes}`;
+  const loaded = useLoaded<SeatingPlan>(isWanted ? `${shop.mapUrl}/halls/${path}` : null);
   const plan = loaded.type === 'loaded' ? loaded.value : handed;
-  const summary = useLoaded<EventSummary>(isWanted && plan === null ? `/events/${eventId}` : null);
+  const summary = useLoaded<EventSummary>(isWanted && plan === null ? `/events/${path}` : null);
   const isSlow = useIsSlow(eventId !== undefined, MAX_WAIT_MS);
   const event = plan ?? (summary.type === 'loaded' ? summary.value : null);
   return { plan, event, isLoading: plan === null && !isSlow };
