@@ -30,7 +30,7 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await expect.poll(() => shop.booking.orders.size, poll).toBe(1);
     await first.goto(`${shop.url}/tickets`);
     await first.getByText('Stalls · row 4 · seats 18, 19').waitFor();
-    await first.getByRole('link', { name: 'My tickets (2)' }).waitFor();
+    await first.getByRole('link', { name: 'My tickets (3)' }).waitFor();
     expect(await first.getByRole('heading', { name: 'Old Gala' }).count()).toBe(2);
   });
 
@@ -50,6 +50,50 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await later.request.put(`${shop.url}/events/spring-gala/basket`, { data: { seats: [] } });
     await later.goto(shop.url);
     await later.getByRole('region', { name: 'Your basket' }).getByText('Your seats are no longer held.').waitFor();
+  });
+
+  it('T8: says that a seat is taken which another buyer has held since the end of the hold', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18', 'A-4-19');
+    await page.goto(`${shop.url}/tickets`);
+    await page.request.put(`${shop.url}/events/spring-gala/basket`, { data: { seats: [] } });
+    shop.hall.set('h', 'A-4-18');
+    // The seat map responds first.
+    const hasMap = page.getByText('in baskets').first().waitFor();
+    await page.route('**/basket', (route) => hasMap.then(() => route.continue()));
+    await page.goto(`${shop.url}/hall/spring-gala`);
+    await page.getByText('row 4 · seat 18: taken').waitFor();
+    await page.getByText('row 4 · seat 19: still available').waitFor();
+  });
+
+  it('E6: names the seats that the best ones have replaced, and can return to them', async () => {
+    const page = await openPage((await startShop()).url);
+    await chooseSeats(page, 'D-5-1');
+    await page.getByRole('button', { name: 'Find seats' }).click();
+    await page.getByText('These seats replace Balcony · row 5 · seat 1.').waitFor();
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await expect.poll(() => basketSeats(page), poll).toEqual(['Balcony · row 5 · seat 1']);
+    await pay(page);
+    await page.getByText('€25, card ending in 4242').waitFor();
+  });
+
+  it('W7: marks a refused address, and forgets the refusal with its seats', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    const issues = [{ field: 'email', message: 'must be one address' }];
+    shop.addFault({ ...reservations, effect: new BookingError(400, 'VALIDATION', { issues }) });
+    await page.getByLabel('Email').fill('quinn@gmail..com');
+    await pay(page);
+    await page.locator('[name=email]:user-invalid:focus').fill('quinn@g_mail.com');
+    await pay(page);
+    await page.getByText('The email address is not valid.').waitFor();
+    await page.locator('[name=email][aria-invalid=true]:focus').waitFor();
+    await seatCell(page, 'A-4-18').click();
+    await seatCell(page, 'A-4-19').click();
+    await heldFor(page).waitFor();
+    expect(await page.getByRole('form', { name: 'Payment' }).getByRole('alert').count()).toBe(0);
   });
 
   it('W6: extends the hold of a buyer who types, and asks one who has stopped', { tags: 'long' }, async () => {

@@ -26,6 +26,29 @@ describe('the first visit', { tags: 'chromium' }, () => {
     expect(shop.origins).toEqual(expect.arrayContaining([...origins]));
   });
 
+  it('W1: offers no seats of a sale that is cancelled, has ended or has not started, whatever the clock of the device', async () => {
+    const plans = [
+      { ...createPlan('off', 1, 1, 2), cancelledAt: '2020-01-01T00:00:00Z' },
+      { ...createPlan('past', 1, 1, 2), saleEndsAt: '2020-01-01T00:00:00Z' },
+      { ...createPlan('later', 1, 1, 2), saleStartsAt: '2999-01-01T10:00:00Z' },
+      { ...createPlan('open', 1, 1, 2), saleStartsAt: '2020-01-01T00:00:00Z' },
+    ];
+    const page = await openPage((await startShop({ plans })).url, {}, () => {
+      Date.now = () => 1000;
+    });
+    await page.getByText('2 available').waitFor();
+    const listed = await page.locator('[data-event]').allTextContents();
+    expect(listed.map((text) => text.replace(/^.*?UTC/, ''))).toEqual([
+      'CancelledDetails',
+      'The sale has endedDetails',
+      expect.stringMatching(/^On sale from .*1 January 2999, 10:00 UTCfrom €90Details$/),
+      '2 availablefrom €90Choose seats',
+    ]);
+    await page.getByRole('link', { name: /^off/ }).click();
+    await page.getByText('This event has been cancelled.').waitFor();
+    expect(await page.getByText(/available|Find seats/).count()).toBe(0);
+  });
+
   it('W1: opens the seat map directly if there is one event, and has no extras without a console', async () => {
     const shop = await startShop({ hasConsole: false });
     const page = await openPage(shop.url);
@@ -46,7 +69,7 @@ describe('the first visit', { tags: 'chromium' }, () => {
     await pay(page);
     await confirmation(page).waitFor();
     const files = requests.filter((request) => request.resourceType() !== 'fetch');
-    const maxBytes: Readonly<Record<string, number>> = { document: 12_000, font: 34_500, script: 63_000 };
+    const maxBytes: Readonly<Record<string, number>> = { document: 12_000, font: 34_500, script: 64_000 };
     expect(files.map((file) => file.resourceType()).toSorted()).toEqual(Object.keys(maxBytes));
     for (const file of files) {
       expect((await file.sizes()).responseBodySize, file.url()).toBeLessThanOrEqual(maxBytes[file.resourceType()] ?? 0);

@@ -1,4 +1,5 @@
 // @module-tag long
+import { createPlan } from '@seatlog/web/testing';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
@@ -46,9 +47,36 @@ describe('a phone', { tags: 'chromium' }, () => {
     await expect.poll(hasFocus).toBe(true);
     await page.getByRole('checkbox', { name: 'Row 4, seat 18,' }).tap();
     await page.getByRole('checkbox', { name: 'Row 4, seat 19,' }).tap();
+    await page.getByRole('button', { name: 'Pay', exact: true }).tap();
     await page.getByRole('button', { name: 'Pay €190' }).tap();
     await confirmation(page).waitFor();
     await expect.poll(() => problemsOf(page)).toEqual(none);
+  });
+
+  it('W15: moves no button when the basket gets its first place, and calls a blocked row not for sale', async () => {
+    const sections = [
+      {
+        name: 'A',
+        price: 9000,
+        rows: [
+          { name: '1', from: 1, count: 2, blocked: [0, 1] },
+          { name: '2', from: 1, count: 2 },
+        ],
+      },
+      { name: 'B', price: 5000, standing: true, rows: [{ name: '1', from: 1, count: 4 }] },
+    ];
+    const plan = { ...createPlan('club', 2, 2, 2), sections };
+    const page = await openPage((await startShop({ plans: [plan] })).url, phone);
+    await page.getByRole('listitem').filter({ hasText: 'Row 1' }).getByText('Not for sale').waitFor();
+    const more = page.getByRole('button', { name: 'One place more in B' });
+    const boxes = () => Promise.all([more.boundingBox(), page.getByRole('complementary').boundingBox()]);
+    const before = await boxes();
+    for (const summary of ['1 seat · €50', '2 seats · €100']) {
+      await page.touchscreen.tap(before[0]!.x + 10, before[0]!.y + 10);
+      await page.getByText(summary).waitFor();
+    }
+    await page.getByText('Held for').first().waitFor();
+    expect(await boxes()).toEqual(before);
   });
 
   it('W15: can choose seats on the map with single taps', async () => {

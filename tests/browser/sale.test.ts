@@ -187,6 +187,32 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     },
   );
 
+  it('E1: names and removes a seat of the basket that is blocked, and follows a move on the ticket', {
+    tags: 'long',
+  }, async () => {
+    const apply = (changes: object) => {
+      const sections = [{ name: 'A', rows: 1, seats: 4, price: 0 }];
+      const event = { id: 'edited', name: 'Edited', timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };
+      const file = {
+        name: 'event.yaml',
+        bytes: Buffer.from(JSON.stringify({ ...event, sections, test: true, ...changes })),
+      };
+      return putEventsOnSale(stack.endpoints.databaseUrl, [parseEvent(file, () => file)]);
+    };
+    await apply({});
+    await until('the sale', async () => (await fetch(`${mapUrl}/halls/edited`)).ok && stack.isOnSale('edited'));
+    const page = await openPage(`${stack.endpoints.bookingApiUrl}/hall/edited`);
+    await chooseSeats(page, 'A-1-1', 'A-1-2');
+    await apply({ blocked: ['A/1/2'] });
+    await page.getByText('removed from your basket: A · row 1 · seat 2').first().waitFor();
+    await page.getByRole('button', { name: 'Book for free' }).click();
+    await page.getByRole('button', { name: 'Cancel the order' }).click();
+    expect(await page.getByRole('dialog').innerText()).not.toMatch(/€|refund/);
+    await page.getByRole('button', { name: 'Keep them' }).click();
+    await apply({ blocked: ['A/1/2'], startsAt: '2999-02-03 20:00' });
+    await page.getByRole('region', { name: 'Ticket' }).getByText('3 February 2999').waitFor();
+  });
+
   it('W3: sells two seats to a visitor who only uses the keyboard', { tags: 'long' }, async () => {
     const { shop, page } = await openHall();
     const pressUntilFocused = async (key: string, name: RegExp) => {
@@ -391,13 +417,32 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
   });
 
   it('P14, P15: a buyer returns one seat, and an operator cancels the event', { tags: 'long' }, async () => {
-    const { shop, page } = await openHall();
-    await chooseSeats(page, 'A-4-10', 'A-4-11');
-    await pay(page);
+    const { shop, page: first } = await openHall();
+    await chooseSeats(first, 'A-4-10', 'A-4-11');
+    await pay(first);
+    await confirmation(first).waitFor();
+    // As from the link in a mail.
+    const page = await openPage(first.url(), { viewport: { width: 390, height: 700 } });
+    await page.getByRole('link', { name: 'My tickets (2)' }).click();
+    await page.getByRole('link', { name: 'row 4 · seats 10, 11' }).click();
     await page.getByRole('button', { name: 'Return single seats' }).click();
     await page.getByRole('checkbox', { name: 'row 4, seat 11' }).check();
     await page.getByRole('button', { name: 'Return and refund €95' }).click();
-    await page.getByText('Refunded: €95').waitFor();
+    const refund = page.locator(':focus').getByText('Refunded: €95');
+    expect((await refund.boundingBox())?.y).toSatisfy((y: number) => y > 0 && y < 700);
+    await page.getByRole('link', { name: 'My tickets (1)' }).waitFor();
+    await page.emulateMedia({ media: 'print' });
+    const printed = await page
+      .getByRole('region', { name: 'Codes for the door' })
+      .getByRole('listitem')
+      .allInnerTexts();
+    expect(printed.map((text) => text.match(/No longer valid|admits one person/g))).toEqual([
+      ['admits one person'],
+      ['No longer valid'],
+    ]);
+    await page.emulateMedia({ media: 'screen' });
+    await first.goto(addressOf(shop));
+    await chooseSeats(first, 'A-5-1');
     const { apps, operatorSecret } = stack.endpoints;
     const url = `${apps['console']}/api/sale/${shop.eventId}/cancellation`;
     expect((await fetch(url, { method: 'POST' })).status).toBe(401);
@@ -407,9 +452,17 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await office.getByLabel('To confirm').fill(shop.eventId);
     await office.getByRole('button', { name: 'Cancel and refund' }).click();
     await office.getByRole('heading', { name: '1 of 1 order refunded' }).waitFor();
-    await page.reload();
     await page.getByRole('heading', { name: 'Sorry, this event has been cancelled' }).waitFor();
     await page.getByText('Refunded: €190').waitFor();
+    await first.getByText('This event has been cancelled.').waitFor();
+    expect(await first.getByRole('button', { name: /^Pay/ }).count()).toBe(0);
+    const { bookingApiUrl, doorSecret } = stack.endpoints;
+    const listed = async () => (await fetch(`${bookingApiUrl}/events/${shop.eventId}`)).json();
+    await expect.poll(listed).toHaveProperty('cancelledAt');
+    await first.goto(`${bookingApiUrl}/door#secret=${doorSecret}`);
+    await first.evaluate((eventId) => localStorage.setItem('seatlog.door-event', eventId), shop.eventId);
+    await first.reload();
+    await first.getByText('This event has been cancelled.').waitFor();
   });
 
   it('sells with a live seat map through one forwarded port', async () => {

@@ -129,9 +129,21 @@ export class ShopServer {
   #shopRoutes(): readonly Route[] {
     const { hasBaskets = true } = this.#options;
     const events = () =>
-      this.halls.map(({ plan: { eventId, name, startsAt, currency, seats, sections } }) => {
+      this.halls.map(({ plan: { eventId, name, startsAt, currency, seats, sections, ...plan } }) => {
         const priceFrom = Math.min(...sections.map(({ price }) => price));
-        return { eventId, name, startsAt, currency, seats, priceFrom, test: true };
+        const { saleStartsAt, saleEndsAt, cancelledAt } = plan;
+        return {
+          eventId,
+          name,
+          startsAt,
+          saleStartsAt,
+          saleEndsAt,
+          cancelledAt,
+          currency,
+          seats,
+          priceFrom,
+          test: true,
+        };
       });
     return [
       ['GET', /^\/shop\.json$/, () => this.#settings()],

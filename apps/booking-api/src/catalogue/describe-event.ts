@@ -14,6 +14,7 @@ export function describeEvent({ event, prices }: CatalogueEntry): EventSummary {
     saleStartsAt: event.saleStartsAt?.toISOString() ?? null,
     saleEndsAt: event.saleEndsAt.toISOString(),
     refundableUntil: event.refundableUntil.toISOString(),
+    ...(event.cancelledAt ? { cancelledAt: event.cancelledAt.toISOString() } : {}),
     currency: event.currency,
     seats: prices.size,
     priceFrom: prices.minPrice,

@@ -101,8 +101,9 @@ export class DocumentsService {
 }
 
 function toWaitingEvent(entry: CatalogueEntry, hasQueue: boolean): WaitingEvent {
-  const { eventId, name, venue, startsAt, timeZone, currency, priceFrom } = describeEvent(entry);
-  return { eventId, name, venue, startsAt, timeZone, currency, priceFrom, hasQueue };
+  const { eventId, name, venue, startsAt, timeZone, currency, priceFrom, ...rest } = describeEvent(entry);
+  const sale = { saleStartsAt: rest.saleStartsAt, saleEndsAt: rest.saleEndsAt, cancelledAt: rest.cancelledAt };
+  return { eventId, name, venue, startsAt, timeZone, currency, priceFrom, ...sale, hasQueue };
 }
 
 function withData(html: string, data: ShopSettings | WaitingDocument): string {

@@ -1,8 +1,16 @@
 /** Texts of the page with the seat map, the basket and the payment. */
 import { formatCountdown } from '../shop/basket/countdown.ts';
-import type { SaleState } from '../shop/sale-window.ts';
 import type { Problem, SeatCounts } from '@seatlog/contracts';
-import type { HallLayout, LayoutRow, LayoutSection, PriceClass, SeatFlag, SeatWish } from '@seatlog/seating-plans';
+import type {
+  HallLayout,
+  LayoutRow,
+  LayoutSection,
+  PriceClass,
+  SaleState,
+  SeatFlag,
+  SeatWish,
+} from '@seatlog/seating-plans';
+import { availabilityOf } from './availability.ts';
 import type { SeatLook } from './seat-shapes.ts';
 import type { SeatsLeft } from './seats-left.ts';
 import { formatMinute, formatMoney, formatNumber, formatTime, spellMoney } from '../page/formats.ts';
@@ -83,6 +91,12 @@ export const hallTexts = {
   yourTurn: "It's your turn.",
   turnEnds: (at: number) => `Please choose your seats by ${formatMinute(at)}.`,
 
+  // After the sale
+  cancelled: 'Cancelled',
+  afterCancellation: 'If you have ordered, your ticket shows the state of your refund.',
+  notSold: 'No longer on sale',
+  afterSale: 'Tickets that you have bought stay valid.',
+
   // Toolbar
   view: 'View',
   map: 'Map',
@@ -126,9 +140,9 @@ export const hallTexts = {
     return readable.length === 0 || readable.length > 3 ? `Category ${rank}` : readable.join(', ');
   },
   standingRoom: 'Standing room',
-  standingLeft: ({ label }: LayoutSection, free: number | null, hasHeld: boolean) => {
-    const none = hasHeld ? 'last places in baskets' : 'sold out';
-    const left = free === null ? [] : [free === 0 ? none : `${formatNumber(free)} left`];
+  standingLeft: ({ label }: LayoutSection, counts: SeatCounts | undefined) => {
+    const none = { 'in-baskets': 'last places in baskets', 'sold-out': 'sold out', closed: looks.closed };
+    const left = counts ? [{ ...none, available: `${formatNumber(counts.free)} left` }[availabilityOf(counts)]] : [];
     return [...(/standing/i.test(label) ? [] : ['standing']), ...left].join(', ');
   },
   standingStepper: ({ label }: LayoutSection) => ({
@@ -140,10 +154,13 @@ export const hallTexts = {
   left: (count: number) => `${formatNumber(count)} left`,
   prices: 'Prices',
   row: (label: string) => (label === '' ? 'Seats' : `Row ${label}`),
-  rowSummary: (free: number, together: number, hasHeld: boolean) => {
-    if (free === 0) return hasHeld ? 'Last seats in baskets' : 'Sold out';
-    return `${free} available${together > 1 ? `, ${together} together` : ''}`;
-  },
+  rowSummary: (counts: SeatCounts, together: number) =>
+    ({
+      available: `${counts.free} available${together > 1 ? `, ${together} together` : ''}`,
+      'in-baskets': 'Last seats in baskets',
+      'sold-out': 'Sold out',
+      closed: 'Not for sale',
+    })[availabilityOf(counts)],
   /** Accessible name of a seat. */
   seat: (layout: HallLayout, seat: number, look: SeatLook) => {
     const amount = layout.priceOf(seat);
@@ -163,16 +180,18 @@ export const hallTexts = {
   hint: (isHeld: boolean, max: number) =>
     `Choose up to ${max} seats.${isHeld ? ' A timer then shows how long they are held.' : ''}`,
   /** Null while seats are available. */
-  shortage: (counts: SeatCounts | null) => {
-    if (counts?.free !== 0) return null;
-    return counts.held === 0 ? 'This event is sold out.' : 'The last seats are in baskets. Some may come back.';
-  },
-  notOnSale: (sale: SaleState) =>
-    sale.type === 'not-started'
-      ? `The sale starts in ${longDuration(sale.secondsLeft)}.`
-      : sale.type === 'cancelled'
-        ? 'This event has been cancelled.'
-        : 'The sale has ended.',
+  shortage: (counts: SeatCounts | null) =>
+    counts &&
+    {
+      available: null,
+      'in-baskets': 'The last seats are in baskets. Some may come back.',
+      'sold-out': 'This event is sold out.',
+      closed: 'No seats are for sale.',
+    }[availabilityOf(counts)],
+  notOnSale: (state: SaleState, secondsToStart: number) =>
+    state === 'not-started'
+      ? `The sale starts in ${longDuration(secondsToStart)}.`
+      : { open: '', ended: 'The sale has ended.', cancelled: 'This event has been cancelled.' }[state],
   heldFor: 'Held for',
   heldForTime: (seconds: number) => `Held for ${formatCountdown(seconds)}`,
   place: (layout: HallLayout, seat: number) => placeInRow(layout, layout.rowOf(seat), [seat]),
@@ -185,8 +204,15 @@ export const hallTexts = {
   summary: (count: number, amount: string) => `${plural(count, 'seat')} · ${amount}`,
   taken: (layout: HallLayout, seats: readonly number[]) =>
     `${seatNumbers(layout, seats)} ${seats.length === 1 ? 'has' : 'have'} just been taken.`,
-  take: (layout: HallLayout, seat: number, isSameRow: boolean) =>
-    `Take ${isSameRow ? `seat ${layout.labelOf(seat)}` : lower(seatName(layout, seat))}`,
+  /** Names whatever differs from the seat that was taken. */
+  take: (layout: HallLayout, seat: number, taken: number) => {
+    const [row, takenRow] = [layout.rowOf(seat), layout.rowOf(taken)];
+    const section = row.section === takenRow.section ? '' : `${row.section.label}, `;
+    const name = row === takenRow ? `seat ${layout.labelOf(seat)}` : lower(seatName(layout, seat));
+    const price = layout.priceOf(seat) === layout.priceOf(taken) ? [] : [money(layout, layout.priceOf(seat))];
+    const notes = [...flagsOf(layout, seat), ...price].join(', ');
+    return `Take ${section}${name}${notes === '' ? '' : ` (${notes})`}`;
+  },
   full: (max: number) => `An order can have up to ${max} seats.`,
   limit,
   unheld: (layout: HallLayout, seats: readonly number[]) =>

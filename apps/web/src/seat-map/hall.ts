@@ -34,8 +34,8 @@ export class Hall {
   readonly yours: Signal<ReadonlySet<number>> = signal(new Set());
   /** Free seats by section. */
   readonly freeSeats: Signal<readonly number[]>;
-  /** By section: whether it has seats in a basket, which includes the visitor's own. */
-  readonly hasHeldSeats: Signal<readonly boolean[]> = signal([]);
+  /** The counts of the standing areas, by the index of their section. */
+  readonly standingCounts: Signal<readonly SeatCounts[]> = signal([]);
   /** Free seats by price, from the highest. */
   readonly freeByPrice: Signal<readonly number[]> = signal([]);
   /** Free seats by section, and then by price. */
@@ -112,10 +112,11 @@ export class Hall {
     return this.yours.peek().has(seat) ? 'yours' : looks[this.stateOf(seat)];
   }
 
-  /** Such a seat is not sold, and may come back. */
-  isInBasket(seat: number): boolean {
-    const look = this.lookOf(seat);
-    return look === 'held' || look === 'yours';
+  /** The visitor's own seats count as held, because they may come back too. */
+  count(seats: readonly number[]): SeatCounts {
+    const counts = { free: 0, held: 0, sold: 0, closed: 0, yours: 0 };
+    for (const seat of seats) counts[this.lookOf(seat)] += 1;
+    return { free: counts.free, held: counts.held + counts.yours, sold: counts.sold };
   }
 
   /** Subscribes the current component to a row. */
@@ -134,8 +135,6 @@ export class Hall {
     const next = new Set(seats);
     const removed = [...previous].filter((seat) => !next.has(seat));
     const added = [...next].filter((seat) => !previous.has(seat));
-    // The seat map reports the release later.
-    for (const seat of removed) if (this.#states[seat] === 'h') this.#states[seat] = '.';
     batch(() => {
       this.yours.value = next;
       this.#publish([...removed, ...added]);
@@ -144,7 +143,7 @@ export class Hall {
   }
 
   /** Shows what the booking API has reported before the seat map does. */
-  markTaken(seats: readonly number[], state: SeatState): void {
+  mark(seats: readonly number[], state: SeatState): void {
     this.#publish(applyChange(this.#states, { seats: seats.map((seat) => [seat, state]) }));
   }
 
@@ -212,13 +211,14 @@ export class Hall {
 
   #countFreeSeats(changed: ReadonlySet<number>): void {
     const { layout } = this;
-    const hasHeld = [...this.hasHeldSeats.peek()];
-    for (const { index, firstSeat, seatCount, prices } of layout.sections.filter((each) => changed.has(each.index))) {
+    const bySection = [...this.standingCounts.peek()];
+    for (const { index, firstSeat, seatCount, rows, prices, isStanding } of layout.sections.filter((each) =>
+      changed.has(each.index),
+    )) {
       const counts = layout.prices.map(() => 0);
       const only = prices.length === 1 ? prices[0] : undefined;
-      hasHeld[index] = false;
+      if (isStanding) bySection[index] = this.count(rows.flatMap(({ seats }) => seats));
       for (let seat = firstSeat; seat < firstSeat + seatCount; seat += 1) {
-        hasHeld[index] ||= this.isInBasket(seat);
         if (this.lookOf(seat) !== 'free') continue;
         const at = ((only ?? layout.priceClassOf(seat))?.rank ?? 1) - 1;
         counts[at] = (counts[at] ?? 0) + 1;
@@ -227,7 +227,7 @@ export class Hall {
     }
     const sum = (counts: readonly number[] = []) => counts.reduce((total, count) => total + count, 0);
     const seated = this.#freeOfSections.filter((_, index) => layout.sections[index]?.isStanding === false);
-    this.hasHeldSeats.value = hasHeld;
+    this.standingCounts.value = bySection;
     this.freeSeats.value = layout.sections.map(({ index }) => sum(this.#freeOfSections[index]));
     this.freeByPrice.value = layout.prices.map((_, at) => sum(seated.map((counts) => counts[at] ?? 0)));
   }

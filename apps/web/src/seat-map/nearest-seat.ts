@@ -9,14 +9,24 @@ interface SeatSource {
   lookOf(seat: number): SeatLook;
 }
 
-/** Returns the free seat that is closest to others, preferably in their row, or null if all are taken. */
-export function findNearestSeat(source: SeatSource, others: readonly number[]): number | null {
+/** Wheelchair places and companion seats are kept for those who ask for them. */
+export function isAccessible(layout: HallLayout, seat: number): boolean {
+  return layout.flagsOf(seat).some((flag) => flag !== 'restricted-view');
+}
+
+/**
+ * Returns a free seat instead of one that was taken, or null. It is close to the seats that the visitor has in that row,
+ * or else to the taken one, and preferably in that row.
+ */
+export function findAlternative(source: SeatSource, taken: number, own: readonly number[]): number | null {
   const { layout } = source;
-  const points = others.map((seat) => layout.positionOf(seat));
-  const rows = new Set(others.map((seat) => layout.rowOf(seat)));
+  const row = layout.rowOf(taken);
+  const neighbours = own.filter((seat) => layout.rowOf(seat) === row);
+  const points = (neighbours.length > 0 ? neighbours : [taken]).map((seat) => layout.positionOf(seat));
   return findLeast(source, 0, layout.positions.length, (seat) => {
+    if (isAccessible(layout, seat) && !isAccessible(layout, taken)) return Infinity;
     const gap = Math.min(...points.map((point) => distance(point, layout.positionOf(seat))));
-    return rows.has(layout.rowOf(seat)) ? gap : gap + OTHER_ROW;
+    return layout.rowOf(seat) === row ? gap : gap + OTHER_ROW;
   });
 }
 
@@ -35,7 +45,7 @@ function findLeast(source: SeatSource, from: number, to: number, costOf: (seat: 
   for (let seat = from; seat < to; seat += 1) {
     if (source.lookOf(seat) !== 'free') continue;
     const cost = costOf(seat);
-    if (best === null || cost < best.cost) best = { seat, cost };
+    if (cost < (best?.cost ?? Infinity)) best = { seat, cost };
   }
   return best?.seat ?? null;
 }

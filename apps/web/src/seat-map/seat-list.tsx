@@ -50,7 +50,7 @@ function Section({ hall, section, openSection, onToggle }: SeatListProps & { rea
       {isOpen && (
         <ul>
           {section.rows.map((row) => (
-            <Row key={row.order} hall={hall} row={row} onToggle={onToggle} />
+            <Row key={row.order} hall={hall} row={row} isReady={hall.isReady} onToggle={onToggle} />
           ))}
         </ul>
       )}
@@ -61,10 +61,12 @@ function Section({ hall, section, openSection, onToggle }: SeatListProps & { rea
 interface RowProps {
   readonly hall: Hall;
   readonly row: LayoutRow;
+  /** False until the states of the seats are known. */
+  readonly isReady: boolean;
   readonly onToggle: (seat: number) => void;
 }
 
-function Row({ hall, row, onToggle }: RowProps) {
+function Row({ hall, row, isReady, onToggle }: RowProps) {
   // Seats that are taken while the row is on screen stay, crossed out, so that the others do not move.
   const shown = useRef(new Set<string>());
   hall.watchRow(row.index);
@@ -75,8 +77,7 @@ function Row({ hall, row, onToggle }: RowProps) {
     if (isFree(seat) || hall.lookOf(seat) === 'yours') shown.current.add(seatId);
     return shown.current.has(seatId);
   });
-  const count = free.reduce((sum, group) => sum + group.length, 0);
-  const hasHeld = groupSeats(row.blocks, (seat) => hall.isInBasket(seat)).length > 0;
+  const together = Math.max(0, ...free.map((group) => group.length));
   const prices = row.section.prices.filter((each) =>
     groups.flat().some((seat) => hall.layout.priceClassOf(seat) === each),
   );
@@ -84,7 +85,7 @@ function Row({ hall, row, onToggle }: RowProps) {
     <li>
       <b>{texts.row(row.label)}</b>
       <small>
-        {texts.rowSummary(count, Math.max(0, ...free.map((group) => group.length)), hasHeld)}
+        {isReady && texts.rowSummary(hall.count(row.seats), together)}
         {row.section.prices.length > 1 &&
           prices.map((each) => (
             <b key={each.rank} data-price={priceColourNumber(each.rank)}>
@@ -105,7 +106,7 @@ function Row({ hall, row, onToggle }: RowProps) {
   );
 }
 
-function Seat({ hall, seat, onToggle }: Omit<RowProps, 'row'> & { readonly seat: number }) {
+function Seat({ hall, seat, onToggle }: Pick<RowProps, 'hall' | 'onToggle'> & { readonly seat: number }) {
   const look = hall.lookOf(seat);
   const isTaken = look !== 'free' && look !== 'yours';
   const { layout } = hall;

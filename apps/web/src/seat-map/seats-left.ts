@@ -1,5 +1,6 @@
 import type { SeatWish } from '@seatlog/seating-plans';
 import type { Hall } from './hall.ts';
+import { isAccessible } from './nearest-seat.ts';
 
 /** The unsold seats that fit a wish, but that the search for the best seats does not pick. */
 export interface SeatsLeft {
@@ -15,9 +16,8 @@ export function seatsLeft(hall: Hall, { price, section }: SeatWish): SeatsLeft {
     .filter(({ name }) => section === undefined || name === section)
     .flatMap(({ firstSeat, seatCount }) => Array.from({ length: seatCount }, (_, index) => firstSeat + index))
     .filter((seat) => price === undefined || layout.priceOf(seat) === price);
-  const isAccessible = (seat: number): boolean => layout.flagsOf(seat).some((flag) => flag !== 'restricted-view');
   return {
     hasHeld: seats.some((seat) => hall.lookOf(seat) === 'held'),
-    hasAccessible: seats.some((seat) => hall.lookOf(seat) === 'free' && isAccessible(seat)),
+    hasAccessible: seats.some((seat) => hall.lookOf(seat) === 'free' && isAccessible(layout, seat)),
   };
 }

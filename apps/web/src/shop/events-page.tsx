@@ -1,4 +1,4 @@
-/** All events that are on sale. If there is only one, its seat map opens directly. */
+/** All events that are not over. If there is only one, its seat map opens directly. */
 import type { EventSummary, HallSummary } from '@seatlog/contracts';
 import { useLocation } from 'preact-iso/router';
 import { useEffect } from 'preact/hooks';
@@ -6,20 +6,22 @@ import { DemoIntro } from './demo-intro.tsx';
 import styles from './events-page.module.css';
 import { formatMoney, formatStart } from '../page/formats.ts';
 import { usePolled } from '../page/use-polled.ts';
+import { closedSaleOf } from './listed-sale.ts';
 import { SearchedEvents } from './searched-events.tsx';
 import { settings } from './settings.ts';
 import { shopTexts as texts } from './shop-texts.ts';
 import { lengthOf } from './text-length.ts';
 import { TopBar } from './top-bar.tsx';
-import { useLoaded } from '../page/use-loaded.ts';
 import { useTitle } from '../page/use-title.ts';
 
 const REFRESH_MS = 2000;
+/** A sale can start or end, and an event can be cancelled, while the page is open. */
+const EVENTS_REFRESH_MS = 10_000;
 
 export function EventsPage() {
   const { route } = useLocation();
-  const events = useLoaded<readonly EventSummary[]>('/events');
-  const [first, ...others] = events.type === 'loaded' ? events.value : [];
+  const { value: events, loadedAt, failure } = usePolled<readonly EventSummary[]>('/events', EVENTS_REFRESH_MS);
+  const [first, ...others] = events ?? [];
   const isOnlyOne = first !== undefined && others.length === 0;
   // A shop that sells anything real is no demo.
   const isDemo = first !== undefined && [first, ...others].every(({ test }) => test);
@@ -35,11 +37,11 @@ export function EventsPage() {
       <main class={styles['events']}>
         {isDemo && consoleUrl !== null && <DemoIntro event={first} consoleUrl={consoleUrl} />}
         <h1>{texts.events}</h1>
-        {events.type === 'loading' && events.hasFailed && <p role="status">{texts.eventsUnavailable}</p>}
-        {events.type === 'loaded' && first === undefined && <p>{texts.noEvents}</p>}
-        {events.type === 'loaded' && (
-          <SearchedEvents events={events.value} textOf={(event) => `${event.name} ${detailsOf(event)}`}>
-            {(shown) => <EventList events={shown} />}
+        {events === null && failure !== null && <p role="status">{texts.eventsUnavailable}</p>}
+        {events !== null && first === undefined && <p>{texts.noEvents}</p>}
+        {events !== null && (
+          <SearchedEvents events={events} textOf={(event) => `${event.name} ${detailsOf(event)}`}>
+            {(shown) => <EventList events={shown} now={loadedAt} />}
           </SearchedEvents>
         )}
       </main>
@@ -47,26 +49,30 @@ export function EventsPage() {
   );
 }
 
-function EventList({ events }: { readonly events: readonly EventSummary[] }) {
+function EventList({ events, now }: { readonly events: readonly EventSummary[]; readonly now: number }) {
   const availability = useAvailability();
   if (events.length === 0) return null;
   return (
     <ul>
-      {events.map(({ eventId, name, priceFrom, currency, ...event }) => (
-        <li key={eventId}>
-          <a href={`/hall/${eventId}`} data-event>
-            <h2 data-length={lengthOf(name)}>{name}</h2>
-            <p>{detailsOf(event)}</p>
-            <small>{availability.get(eventId)}</small>
-            {priceFrom !== null && (
-              <p class={styles['price']}>
-                {texts.from} <b>{formatMoney({ amount: priceFrom, currency })}</b>
-              </p>
-            )}
-            <span class={`button ${styles['choose']}`}>{texts.chooseSeats}</span>
-          </a>
-        </li>
-      ))}
+      {events.map((event) => {
+        const { eventId, name, priceFrom, currency } = event;
+        const closed = closedSaleOf(event, now);
+        return (
+          <li key={eventId}>
+            <a href={`/hall/${eventId}`} data-event>
+              <h2 data-length={lengthOf(name)}>{name}</h2>
+              <p>{detailsOf(event)}</p>
+              <small>{closed === null ? availability.get(eventId) : <b>{closed.note}</b>}</small>
+              {priceFrom !== null && closed?.hasPrice !== false && (
+                <p class={styles['price']}>
+                  {texts.from} <b>{formatMoney({ amount: priceFrom, currency })}</b>
+                </p>
+              )}
+              <span class={`button ${styles['choose']}`}>{closed === null ? texts.chooseSeats : texts.details}</span>
+            </a>
+          </li>
+        );
+      })}
     </ul>
   );
 }

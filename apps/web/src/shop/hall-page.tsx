@@ -27,7 +27,7 @@ import { hallTexts as texts } from '../seat-map/hall-texts.ts';
 import { NotFound } from './not-found.tsx';
 import { About, FoldedAbout } from './organiser.tsx';
 import { Prices } from './prices.tsx';
-import { useSaleState } from './sale-window.ts';
+import { useSale } from './sale-window.ts';
 import { settings } from './settings.ts';
 import { shopTexts } from './shop-texts.ts';
 import { StandingRoom } from './standing-room.tsx';
@@ -131,9 +131,50 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
     };
   }, [hall, payment, basket]);
 
-  const sale = useSaleState(hall);
+  const sale = useSale(hall);
+  const isOnSale = sale.state.value === 'open';
+  const hasSeats = isOnSale || sale.state.value === 'not-started';
+  return (
+    <div class={styles['page']}>
+      <TopBar />
+      <main>
+        <Title plan={plan} />
+        {hasSeats ? (
+          <Seats
+            hall={hall}
+            basket={basket}
+            openSection={openSection}
+            view={view}
+            focusedSeat={focusedSeat}
+            turnEndsAt={turnEndsAt}
+            isOnSale={isOnSale}
+          />
+        ) : (
+          <ClosedSale plan={plan} isCancelled={sale.state.value === 'cancelled'} />
+        )}
+      </main>
+      <aside class={styles['side']}>
+        {!isNarrow.value && hasSeats && <Prices hall={hall} openSection={openSection} />}
+        <BasketPanel hall={hall} basket={basket} payment={payment} hasHolds={shop.baskets} sale={sale} />
+        {!isNarrow.value && <About plan={plan} />}
+      </aside>
+      {!isNarrow.value && <GhostBar plan={plan} />}
+      {isOnSale && <HoldDialog key={plan.revision} basket={basket} />}
+    </div>
+  );
+}
+
+interface SeatsProps extends Omit<HallModels, 'payment'>, Pick<HallViewProps, 'turnEndsAt'> {
+  readonly view: Signal<HallView>;
+  readonly focusedSeat: number | null;
+  /** Before the sale, the seats can only be looked at. */
+  readonly isOnSale: boolean;
+}
+
+function Seats({ hall, basket, openSection, view, focusedSeat, turnEndsAt, isOnSale }: SeatsProps) {
+  const { plan } = hall;
   const whileOnSale = (action: () => void) => {
-    if (sale.peek().type === 'open') action();
+    if (isOnSale) action();
   };
   const toggle = (seat: number) => whileOnSale(() => basket.toggle(seat));
   const hasMapFailed = useSignal(false);
@@ -157,63 +198,54 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const hasOverview = isNarrow.value && isMap && openSection.value === null;
   // On phones, an open section of the map gets the whole screen.
   const hasTools = !isNarrow.value || !isMap || hasOverview;
+  const standingRoom = hasTools && (
+    <StandingRoom
+      hall={hall}
+      basket={basket}
+      onStep={(section, change) => whileOnSale(() => basket.step(section, change))}
+    />
+  );
   return (
-    <div class={styles['page']}>
-      <TopBar />
-      <main>
-        <Title plan={plan} />
-        <div class={styles['plan']} data-status={hall.status.value}>
-          {hasTools && (
-            <Toolbar
-              hall={hall}
-              basket={basket}
-              view={view.value}
-              onView={show}
-              onFind={(wish) => whileOnSale(() => basket.suggest(wish))}
-            />
-          )}
-          {isNarrow.value && hasTools && <FoldedAbout plan={plan} />}
-          {turnEndsAt !== null && (
-            <p class="message">
-              <b>{texts.yourTurn}</b> {texts.turnEnds(turnEndsAt)}
-            </p>
-          )}
-          <MapNotices hall={hall} hasMapFailed={hasMapFailed.value} />
-          {isMap ? (
-            <DrawingBoundary onError={replaceMap}>
-              <SeatMap
-                key={plan.revision}
-                focusedSeat={focusedSeat}
-                hall={hall}
-                openSection={openSection}
-                isNarrow={isNarrow.value}
-                onToggle={toggle}
-                onError={replaceMap}
-              />
-            </DrawingBoundary>
-          ) : (
-            <SeatList hall={hall} openSection={openSection} onToggle={toggle} />
-          )}
-          <div class={styles['below']}>
-            <Legend layout={hall.layout} />
-            {hasTools && (
-              <StandingRoom
-                hall={hall}
-                basket={basket}
-                onStep={(section, change) => whileOnSale(() => basket.step(section, change))}
-              />
-            )}
-          </div>
-          {hasOverview && <Prices hall={hall} openSection={openSection} />}
-        </div>
-      </main>
-      <aside class={styles['side']}>
-        {!isNarrow.value && <Prices hall={hall} openSection={openSection} />}
-        <BasketPanel hall={hall} basket={basket} payment={payment} hasHolds={shop.baskets} sale={sale} />
-        {!isNarrow.value && <About plan={plan} />}
-      </aside>
-      {!isNarrow.value && <GhostBar plan={plan} />}
-      <HoldDialog key={plan.revision} basket={basket} />
+    <div class={styles['plan']} data-status={hall.status.value}>
+      {hasTools && (
+        <Toolbar
+          hall={hall}
+          basket={basket}
+          view={view.value}
+          isOnSale={isOnSale}
+          onView={show}
+          onFind={(wish) => whileOnSale(() => basket.suggest(wish))}
+        />
+      )}
+      {/* At the bottom, each notice of the basket would move its buttons. */}
+      {isNarrow.value && <div class={styles['above']}>{standingRoom}</div>}
+      {isNarrow.value && hasTools && <FoldedAbout plan={plan} />}
+      {turnEndsAt !== null && (
+        <p class="message">
+          <b>{texts.yourTurn}</b> {texts.turnEnds(turnEndsAt)}
+        </p>
+      )}
+      <MapNotices hall={hall} hasMapFailed={hasMapFailed.value} />
+      {isMap ? (
+        <DrawingBoundary onError={replaceMap}>
+          <SeatMap
+            key={plan.revision}
+            focusedSeat={focusedSeat}
+            hall={hall}
+            openSection={openSection}
+            isNarrow={isNarrow.value}
+            onToggle={toggle}
+            onError={replaceMap}
+          />
+        </DrawingBoundary>
+      ) : (
+        <SeatList hall={hall} openSection={openSection} onToggle={toggle} />
+      )}
+      <div class={styles['below']}>
+        <Legend layout={hall.layout} />
+        {!isNarrow.value && standingRoom}
+      </div>
+      {hasOverview && <Prices hall={hall} openSection={openSection} />}
     </div>
   );
 }
@@ -227,6 +259,19 @@ function Title({ plan }: { readonly plan: SeatingPlan }) {
         {formatStart(plan.startsAt, plan.timeZone)}
         {plan.venue !== undefined && <span>{plan.venue.name}</span>}
       </p>
+    </div>
+  );
+}
+
+/** Replaces the seats, because none of them is available. */
+function ClosedSale({ plan, isCancelled }: { readonly plan: SeatingPlan; readonly isCancelled: boolean }) {
+  return (
+    <div class={styles['plan']}>
+      {isNarrow.value && <FoldedAbout plan={plan} />}
+      <div class={styles['closed']}>
+        <h2>{isCancelled ? texts.cancelled : texts.notSold}</h2>
+        <p>{isCancelled ? texts.afterCancellation : texts.afterSale}</p>
+      </div>
     </div>
   );
 }

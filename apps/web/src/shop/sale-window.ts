@@ -1,29 +1,29 @@
 /** Whether seats can be bought now, by the server's clock. */
 import { computed, useSignal, type ReadonlySignal } from '@preact/signals';
-import type { SeatingPlan } from '@seatlog/contracts';
+import { type SaleState, saleStateAt } from '@seatlog/seating-plans';
 import { useEffect, useMemo } from 'preact/hooks';
+import { hallTexts } from '../seat-map/hall-texts.ts';
 import type { Hall } from '../seat-map/hall.ts';
 
-export type SaleState =
-  | { readonly type: 'open' }
-  | { readonly type: 'not-started'; readonly secondsLeft: number }
-  | { readonly type: 'ended' | 'cancelled' };
-
-export function saleStateAt({ saleStartsAt, saleEndsAt, cancelledAt }: SeatingPlan, now: number): SaleState {
-  if (cancelledAt !== undefined) return { type: 'cancelled' };
-  const startsAt = saleStartsAt === undefined ? now : Date.parse(saleStartsAt);
-  const endsAt = saleEndsAt === undefined ? Infinity : Date.parse(saleEndsAt);
-  if (now < startsAt) return { type: 'not-started', secondsLeft: Math.ceil((startsAt - now) / 1000) };
-  return now < endsAt ? { type: 'open' } : { type: 'ended' };
+export interface Sale {
+  readonly state: ReadonlySignal<SaleState>;
+  /** Why no seats can be bought. It counts down to the start, so it changes more often than the state. */
+  readonly reason: ReadonlySignal<string>;
 }
 
-export function useSaleState(hall: Hall): ReadonlySignal<SaleState> {
+export function useSale(hall: Hall): Sale {
   const { plan } = hall;
-  const now = useSignal(0);
+  const tick = useSignal(0);
   useEffect(() => {
     if (plan.saleStartsAt === undefined && plan.saleEndsAt === undefined) return undefined;
-    const timer = setInterval(() => (now.value = hall.now()), 1000);
+    const timer = setInterval(() => (tick.value = hall.now()), 1000);
     return () => clearInterval(timer);
-  }, [hall, plan, now]);
-  return useMemo(() => computed(() => saleStateAt(plan, Math.max(now.value, hall.updatedAt.value))), [hall, plan, now]);
+  }, [hall, plan, tick]);
+  return useMemo(() => {
+    // Until the seat map has responded, there is only the clock of the device.
+    const now = computed(() => Math.max(tick.value, hall.updatedAt.value) || Date.now());
+    const state = computed(() => saleStateAt(plan, now.value));
+    const secondsLeft = () => Math.ceil((Date.parse(plan.saleStartsAt ?? '') - now.value) / 1000);
+    return { state, reason: computed(() => hallTexts.notOnSale(state.value, secondsLeft())) };
+  }, [hall, plan, tick]);
 }

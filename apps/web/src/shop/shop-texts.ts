@@ -1,6 +1,7 @@
 /** Texts of the header, the events, and the strip with ghost buyers and the audit. */
 import type { SeatCounts } from '@seatlog/contracts';
 import { countOf, formatNumber } from '../page/formats.ts';
+import { availabilityOf } from '../seat-map/availability.ts';
 
 export const shopTexts = {
   tickets: (count: number) => (count === 0 ? 'My tickets' : `My tickets (${count})`),
@@ -35,11 +36,15 @@ export const shopTexts = {
 
   events: 'Events',
   chooseSeats: 'Choose seats',
+  details: 'Details',
   from: 'from',
-  available: ({ free, held }: SeatCounts) => {
-    if (free > 0) return `${formatNumber(free)} available`;
-    return held > 0 ? 'The last seats are in baskets' : 'Sold out';
-  },
+  available: (counts: SeatCounts) =>
+    ({
+      available: `${formatNumber(counts.free)} available`,
+      'in-baskets': 'The last seats are in baskets',
+      'sold-out': 'Sold out',
+      closed: 'No seats are for sale',
+    })[availabilityOf(counts)],
   noEvents: 'No event is on sale at the moment.',
   eventsUnavailable: "The events can't be loaded at the moment. We keep trying.",
   turnUnavailable: "The shop is very busy, or it can't be reached. We keep trying.",

@@ -30,11 +30,7 @@ export function StandingRoom({ hall, basket, onStep }: StandingRoomProps) {
           <p>
             <b>{section.label}</b>
             <small>
-              {texts.standingLeft(
-                section,
-                hall.isReady ? (hall.freeSeats.value[section.index] ?? 0) : null,
-                hall.hasHeldSeats.value[section.index] === true,
-              )}
+              {texts.standingLeft(section, hall.isReady ? hall.standingCounts.value[section.index] : undefined)}
             </small>
           </p>
           <b>{texts.sectionPrice(layout, section)}</b>

@@ -15,6 +15,7 @@ interface ToolbarProps {
   readonly hall: Hall;
   readonly basket: Basket;
   readonly view: HallView;
+  readonly isOnSale: boolean;
   readonly onView: (view: HallView) => void;
   readonly onFind: (wish: SeatWish) => void;
 }
@@ -22,7 +23,7 @@ interface ToolbarProps {
 /** Minimum number of seats of a hall whose counts need more space. */
 const LARGE_HALL = 1500;
 
-export function Toolbar({ hall, basket, view, onView, onFind }: ToolbarProps) {
+export function Toolbar({ hall, basket, view, isOnSale, onView, onFind }: ToolbarProps) {
   return (
     <div class={styles['tools']} data-large={hall.plan.seats >= LARGE_HALL}>
       <div class="choice" role="group" aria-label={texts.view}>
@@ -34,7 +35,7 @@ export function Toolbar({ hall, basket, view, onView, onFind }: ToolbarProps) {
         </button>
       </div>
       <LiveState hall={hall} />
-      <SeatFinder hall={hall} basket={basket} onFind={onFind} />
+      <SeatFinder hall={hall} basket={basket} isOnSale={isOnSale} onFind={onFind} />
     </div>
   );
 }
@@ -76,7 +77,7 @@ function LiveState({ hall }: { readonly hall: Hall }) {
   );
 }
 
-function SeatFinder({ hall, basket, onFind }: Pick<ToolbarProps, 'hall' | 'basket' | 'onFind'>) {
+function SeatFinder({ hall, basket, isOnSale, onFind }: Omit<ToolbarProps, 'view' | 'onView'>) {
   const count = useSignal(Math.min(2, basket.maxSeats));
   const price = useSignal<number | undefined>(undefined);
   const seated = hall.layout.sections.filter(({ isStanding }) => !isStanding);
@@ -112,7 +113,7 @@ function SeatFinder({ hall, basket, onFind }: Pick<ToolbarProps, 'hall' | 'baske
           </option>
         ))}
       </select>
-      <button type="submit" class="button small">
+      <button type="submit" class="button small" disabled={!isOnSale}>
         {texts.find}
       </button>
     </form>

@@ -29,6 +29,7 @@ export const eventSchema = z
     saleStartsAt: instantSchema.nullable(),
     saleEndsAt: instantSchema,
     refundableUntil: instantSchema,
+    cancelledAt: instantSchema.optional().meta({ description: 'Set if the event has been cancelled' }),
     currency: currencySchema,
     seats: z.int(),
     priceFrom: z.int().nullable(),

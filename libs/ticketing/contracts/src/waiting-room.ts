@@ -100,7 +100,8 @@ export interface ShopAdmission extends Admission {
 }
 
 export interface WaitingEvent
-  extends Pick<EventSummary, 'eventId' | 'name' | 'venue' | 'startsAt' | 'timeZone' | 'currency' | 'priceFrom'> {
+  extends Pick<EventSummary, 'eventId' | 'name' | 'venue' | 'startsAt' | 'timeZone' | 'currency' | 'priceFrom'>,
+    Pick<EventSummary, 'saleStartsAt' | 'saleEndsAt' | 'cancelledAt'> {
   readonly hasQueue: boolean;
 }
 

@@ -1,20 +1,22 @@
 /** The basket and the payment: a column next to the map, and a bar at the bottom of phones that opens into a sheet. */
-import { computed, useSignal, useSignalEffect, type ReadonlySignal, type Signal } from '@preact/signals';
+import { computed, useSignal, useSignalEffect, type Signal } from '@preact/signals';
+import type { HallLayout } from '@seatlog/seating-plans';
 import type { RefObject } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Hall } from '../../seat-map/hall.ts';
-import type { SaleState } from '../sale-window.ts';
+import type { Sale } from '../sale-window.ts';
 import { formatMoney } from '../../page/formats.ts';
 import { hallTexts as texts } from '../../seat-map/hall-texts.ts';
 import { isBasketWanted } from '../../seat-map/to-basket.tsx';
 import { focusHeading } from '../../page/use-title.ts';
 import { Icon } from '../../theme/icon.tsx';
 import styles from './basket-panel.module.css';
-import type { Basket } from './basket.ts';
+import type { Basket, BasketNotice } from './basket.ts';
 import { formatCountdown } from './countdown.ts';
 import { DoubtNotice, hasDoubt } from './doubt.tsx';
 import { Notice } from './notice.tsx';
 import { PaymentForm } from './payment-form.tsx';
+import { paymentTexts } from './payment-texts.ts';
 import type { Payment, PaymentState } from './payment.ts';
 
 /** On such a screen, the open sheet covers the seats. */
@@ -25,27 +27,19 @@ interface BasketPanelProps {
   readonly basket: Basket;
   readonly payment: Payment;
   readonly hasHolds: boolean;
-  readonly sale: ReadonlySignal<SaleState>;
+  readonly sale: Sale;
 }
 
 export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPanelProps) {
   const region = useRef<HTMLElement>(null);
   const hasFocusLeft = useRef(false);
-  const { layout } = hall;
-  const seats = basket.seats.value;
-  const notice = basket.notice.value;
   const paying = payment.state.value;
-  // The order keeps its seats while the bank works, also beyond the hold of the basket.
-  const secondsLeft = paying.type === 'waiting' && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
+  const isOnSale = sale.state.value === 'open';
+  const { seats, notice, secondsLeft } = contentsOf(basket, paying, isOnSale);
   const [challenge] = basket.challenges.value;
   const isInDoubt = hasDoubt(hall.plan.eventId);
-  const isOnSale = sale.value.type === 'open';
   // A doubt replaces the hint to choose seats, but not the reason why none are on sale.
   const isEmpty = seats.length === 0 && notice === null && challenge === undefined && !(isInDoubt && isOnSale);
-  const hint = useMemo(
-    () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hasHolds, basket.maxSeats)),
-    [hall, hasHolds, basket],
-  );
   const isOpen = useSheet(region, seats.length > 0, paying.type);
   const amount = formatMoney({ amount: basket.total.value, currency: hall.plan.currency });
   useEffect(() => {
@@ -97,28 +91,8 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           )}
         </header>
         {secondsLeft !== null && <TimeBar share={secondsLeft / basket.timer.totalSeconds.value} />}
-        {isEmpty && <p class={styles['hint']}>{isOnSale ? hint.value : texts.notOnSale(sale.value)}</p>}
-        <ul>
-          {seats.map((seat) => (
-            <li key={layout.seatIdOf(seat)}>
-              <span>
-                {texts.place(layout, seat)}
-                {layout.flagsOf(seat).length > 0 && <small> ({texts.flagsOf(layout, seat).join(', ')})</small>}
-              </span>
-              <span>{formatMoney({ amount: basket.priceOf(seat), currency: layout.plan.currency })}</span>
-              <button
-                type="button"
-                class="button plain small icon"
-                aria-label={texts.remove(layout, seat)}
-                data-leaves
-                disabled={basket.isLocked.value}
-                onClick={() => basket.toggle(seat)}
-              >
-                <Icon name="close" />
-              </button>
-            </li>
-          ))}
-        </ul>
+        {isEmpty && <Hint hall={hall} basket={basket} payment={payment} hasHolds={hasHolds} sale={sale} />}
+        <Seats layout={hall.layout} basket={basket} seats={seats} />
         {isInDoubt && seats.length === 0 && <DoubtNotice />}
         {notice !== null && <Notice hall={hall} basket={basket} notice={notice} />}
         {challenge !== undefined && (
@@ -130,6 +104,68 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
       </section>
       {seats.length > 0 && <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
     </div>
+  );
+}
+
+interface Contents {
+  readonly seats: readonly number[];
+  readonly notice: BasketNotice | null;
+  readonly secondsLeft: number | null;
+}
+
+function contentsOf(basket: Basket, paying: PaymentState, isOnSale: boolean): Contents {
+  // Nothing can be paid outside the sale, but a payment that has begun still gets its outcome.
+  if (!isOnSale && paying.type === 'ready') return { seats: [], notice: null, secondsLeft: null };
+  // The order keeps its seats while the bank works, also beyond the hold of the basket.
+  const secondsLeft = paying.type === 'waiting' && paying.failure === 'bank' ? null : basket.timer.secondsLeft.value;
+  return { seats: basket.seats.value, notice: basket.notice.value, secondsLeft };
+}
+
+/** What an empty basket says. A payment that came too late for the sale keeps its outcome. */
+function Hint({ hall, basket, payment, hasHolds, sale }: BasketPanelProps) {
+  const hint = useMemo(
+    () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hasHolds, basket.maxSeats)),
+    [hall, hasHolds, basket],
+  );
+  if (sale.state.value === 'open') return <p class={styles['hint']}>{hint}</p>;
+  const paying = payment.state.value;
+  const problem = paying.type === 'ready' && paying.problem?.code.startsWith('SALE_') ? paying.problem : null;
+  return (
+    <p class={styles['hint']}>
+      {problem === null ? sale.reason : paymentTexts.problem(problem, false, hasDoubt(hall.plan.eventId))}
+    </p>
+  );
+}
+
+interface SeatsProps {
+  readonly layout: HallLayout;
+  readonly basket: Basket;
+  readonly seats: readonly number[];
+}
+
+function Seats({ layout, basket, seats }: SeatsProps) {
+  return (
+    <ul>
+      {seats.map((seat) => (
+        <li key={layout.seatIdOf(seat)}>
+          <span>
+            {texts.place(layout, seat)}
+            {layout.flagsOf(seat).length > 0 && <small> ({texts.flagsOf(layout, seat).join(', ')})</small>}
+          </span>
+          <span>{formatMoney({ amount: basket.priceOf(seat), currency: layout.plan.currency })}</span>
+          <button
+            type="button"
+            class="button plain small icon"
+            aria-label={texts.remove(layout, seat)}
+            data-leaves
+            disabled={basket.isLocked.value}
+            onClick={() => basket.toggle(seat)}
+          >
+            <Icon name="close" />
+          </button>
+        </li>
+      ))}
+    </ul>
   );
 }
 
@@ -153,8 +189,9 @@ function useSheet(
   const shownStep = useRef('ready');
   if (shownStep.current !== step) isOpen.value = true;
   shownStep.current = step;
+  // Otherwise the next seat would open the whole sheet, with its pay button, under the finger.
   useEffect(() => {
-    if (step !== 'waiting' && !hasSeats && matchMedia(LOW_SCREEN).matches) isOpen.value = false;
+    if (step !== 'waiting' && !hasSeats) isOpen.value = false;
   }, [step, hasSeats, isOpen]);
   useEffect(() => {
     const uncover = ({ target }: FocusEvent): void => {

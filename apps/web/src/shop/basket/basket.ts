@@ -8,7 +8,7 @@ import { type LayoutSection, SeatPicker, type SeatWish } from '@seatlog/seating-
 import type { Basket as BasketContents, CurrentBasket, Problem } from '@seatlog/contracts';
 import type { Hall } from '../../seat-map/hall.ts';
 import { seatsLeft } from '../../seat-map/seats-left.ts';
-import { findNearestSeat } from '../../seat-map/nearest-seat.ts';
+import { findAlternative } from '../../seat-map/nearest-seat.ts';
 import { announce } from '../../page/announcer.tsx';
 import { noticeTexts as texts } from './notice-texts.ts';
 import { isRefusal, pause, type Failure } from '../../page/http.ts';
@@ -21,11 +21,14 @@ import { forgetBasket, readSavedBasket, saveBasket } from './saved-basket.ts';
 const DEFAULT_MAX_SEATS = 6;
 
 export type BasketNotice =
-  /** Other buyers have these seats. */
+  /** Other buyers have these seats. The alternative is for the first of them. */
   | { readonly type: 'taken'; readonly seats: readonly number[]; readonly alternative: number | null }
+  /** The best seats have replaced these. */
+  | { readonly type: 'replaced'; readonly seats: readonly number[]; readonly isTogether: boolean }
   /** `removed`: before the end of the hold, and not by this tab. */
   | { readonly type: 'expired' | 'removed'; readonly seats: readonly number[] }
-  | { readonly type: 'none-found'; readonly text: string }
+  /** `withdrawn`: the organiser has blocked or removed seats of the basket. */
+  | { readonly type: 'none-found' | 'withdrawn'; readonly text: string }
   /** No neighbours were free. */
   | { readonly type: 'apart' }
   | { readonly type: 'full' }
@@ -110,6 +113,7 @@ export class Basket {
       this.#held = this.#toSeats(saved.heldIds ?? (saved.token === undefined ? [] : saved.seatIds));
       this.#sent = this.#held;
       this.seats.value = this.#toSeats(saved.seatIds);
+      if (this.seats.peek().length < saved.seatIds.length) this.#notifyWithdrawn([]);
     }
     const refresh = (): void => this.#refresh();
     this.#subscriptions = [watchTabs(hall.plan.eventId, refresh), onSeatLost(hall, refresh)];
@@ -171,6 +175,11 @@ export class Basket {
     }
   }
 
+  /** Returns to the seats that the best ones have replaced. The server refuses those that have been taken since. */
+  takeBack(seats: readonly number[]): void {
+    if (!this.isLocked.peek()) this.#choose([...this.seats.peek().filter((seat) => this.#isStanding(seat)), ...seats]);
+  }
+
   releaseAll(): void {
     this.#change([]);
   }
@@ -196,10 +205,26 @@ export class Basket {
     const taken = this.#toSeats(refused.map(({ seatId }) => seatId));
     const rest = this.seats.peek().filter((seat) => !taken.includes(seat));
     this.#change(rest);
-    hall.markTaken(taken, refused[0]?.state === 'SOLD' ? 's' : 'h');
-    const seated = (rest.length === 0 ? taken : rest).filter((seat) => !this.#isStanding(seat));
-    const alternative = seated.length === 0 ? null : findNearestSeat(hall, seated);
+    hall.mark(taken, refused[0]?.state === 'SOLD' ? 's' : 'h');
+    const [first] = taken;
+    const alternative = first === undefined || this.#isStanding(first) ? null : findAlternative(hall, first, rest);
     this.#notify({ type: 'taken', seats: taken, alternative }, texts.taken(hall.layout, taken));
+  }
+
+  /** Removes seats that are no longer for sale, which would fail every request. Returns false if it has none of them. */
+  withdraw(seatIds: readonly string[]): boolean {
+    const own = this.seatIds.filter((seatId) => seatIds.includes(seatId));
+    if (own.length === 0) return false;
+    this.seats.value = this.#toSeats(this.seatIds.filter((seatId) => !own.includes(seatId)));
+    this.#save();
+    this.#notifyWithdrawn(own);
+    return true;
+  }
+
+  /** Seats that the plan no longer has cannot be named. */
+  #notifyWithdrawn(seatIds: readonly string[]): void {
+    const text = texts.withdrawn(texts.places(this.#options.hall.layout, seatIds));
+    this.#notify({ type: 'withdrawn', text }, text);
   }
 
   /** Keeps the seats as they are while a payment is in flight, even if their hold ends. */
@@ -256,7 +281,14 @@ export class Basket {
   }
 
   #change(seats: readonly number[]): void {
+    const { hall } = this.#options;
+    // The seat map reports a release later. Seats that leave in any other way may belong to another buyer by now.
+    const released = this.seats.peek().filter((seat) => this.#held.includes(seat) && !seats.includes(seat));
     batch(() => {
+      hall.mark(
+        released.filter((seat) => hall.stateOf(seat) === 'h'),
+        '.',
+      );
       this.notice.value = null;
       this.seats.value = seats;
     });
@@ -265,12 +297,14 @@ export class Basket {
   }
 
   async #send(): Promise<void> {
-    const { holds } = this.#options;
+    const { hall, holds } = this.#options;
+    const { layout } = hall;
     while (!this.#isClosed && !this.isLocked.peek()) {
       if (this.#isStale) {
         await this.#read();
         continue;
       }
+      this.withdraw(this.seats.peek().flatMap((seat) => (layout.isBlocked(seat) ? layout.seatIdOf(seat) : [])));
       const requested = this.seats.peek();
       if (isSame(this.#sent, requested)) {
         const [wish] = this.#wishes.peek();
@@ -357,7 +391,10 @@ export class Basket {
       // The visitor may have changed the basket in the meantime.
       this.#choose([...new Set([...this.seats.peek().filter((seat) => !replaced.includes(seat)), ...seats])]);
       if (reply?.ok === true) this.#accept(held, reply.value);
-      if (!(reply?.ok === true ? reply.value : picked)?.isTogether) this.#notify({ type: 'apart' }, texts.apart);
+      const isTogether = (reply?.ok === true ? reply.value : picked)?.isTogether === true;
+      if (!isTogether) this.#notify({ type: 'apart' }, texts.apart);
+      if (replaced.some((seat) => !seats.includes(seat)))
+        this.notice.value = { type: 'replaced', seats: replaced, isTogether };
     });
   }
 
@@ -376,6 +413,7 @@ export class Basket {
   /** Returns false if the request should be repeated. Only a missing response is shown as a network failure. */
   #handleFailure(failure: Failure): boolean {
     const { problem } = failure;
+    if (problem?.code === 'NOT_FOUND' && this.withdraw(problem.seats ?? [])) return true;
     if (problem?.code === 'BASKET_GONE') this.expire();
     else if (problem?.code === 'PLACE_REQUIRED') this.#leaveForQueue();
     else if (problem?.code === 'NO_EXTENSION_LEFT') this.timer.extensionsLeft.value = 0;

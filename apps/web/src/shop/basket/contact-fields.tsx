@@ -45,9 +45,11 @@ interface ContactFieldsProps {
   /** The event needs both a name and an address. */
   readonly isRequired: boolean;
   readonly isDisabled: boolean;
+  /** The name of the field that the server has refused. */
+  readonly invalidField: string | undefined;
 }
 
-export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
+export function ContactFields({ isRequired, isDisabled, invalidField }: ContactFieldsProps) {
   return (
     <div class={styles['contact']}>
       <label>
@@ -59,6 +61,7 @@ export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
           maxLength={200}
           required={isRequired}
           pattern={isRequired ? '.*\\S.*' : undefined}
+          aria-invalid={invalidField === 'name'}
           value={contact.value.name}
           readOnly={isDisabled}
           onInput={change}
@@ -75,10 +78,11 @@ export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
           placeholder="receives the tickets"
           autocapitalize="none"
           spellcheck={false}
-          pattern="\s*[^\s@,;]+@[^\s@,;]+\.[^\s@,;.]+\s*"
+          pattern="\s*[^\s@,;]+@[^\s@,;.]+(\.[^\s@,;.]+)+\s*"
           title="One address, such as anna@example.org"
           required={isRequired}
-          aria-describedby="contact-hint"
+          aria-invalid={invalidField === 'email'}
+          aria-describedby={invalidField === 'email' ? 'problem' : 'contact-hint'}
           value={contact.value.email}
           readOnly={isDisabled}
           onInput={change}
@@ -91,7 +95,7 @@ export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
           : 'Without an email address you get no mail, not even if the event changes.'}
       </small>
       {settings.value?.orderFields?.map((field) => (
-        <DetailField key={field.name} field={field} isDisabled={isDisabled} />
+        <DetailField key={field.name} field={field} isDisabled={isDisabled} isInvalid={field.name === invalidField} />
       ))}
     </div>
   );
@@ -99,11 +103,12 @@ export function ContactFields({ isRequired, isDisabled }: ContactFieldsProps) {
 
 interface DetailFieldProps {
   readonly field: NonNullable<ShopSettings['orderFields']>[number];
+  readonly isInvalid: boolean;
   readonly isDisabled: boolean;
 }
 
-function DetailField({ field: { name, label, choices, maxLength }, isDisabled }: DetailFieldProps) {
-  const shared = { class: 'field', name, value: contact.value[name] ?? '' };
+function DetailField({ field: { name, label, choices, maxLength }, isDisabled, isInvalid }: DetailFieldProps) {
+  const shared = { class: 'field', name, value: contact.value[name] ?? '', 'aria-invalid': isInvalid };
   return (
     <label class={styles['detail']}>
       {label}

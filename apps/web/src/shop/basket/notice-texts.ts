@@ -9,5 +9,9 @@ export const noticeTexts = {
   ifPaid: 'If you have paid for them, you find them under My tickets.',
   stillFree: 'still available',
   gone: 'taken',
+  checking: 'checking …',
   holdAgain: 'Hold them again',
+  replaced: (places: string) => `These seats replace ${places}.`,
+  takeBack: 'Undo',
+  withdrawn: (places: string) => `No longer for sale, and removed from your basket: ${places || 'one of your seats'}.`,
 };

@@ -2,10 +2,14 @@
 import type { Hall } from '../../seat-map/hall.ts';
 import { SeatSymbol } from '../../seat-map/seat-symbol.tsx';
 import { isBasketWanted } from '../../seat-map/to-basket.tsx';
+import { useIsSlow } from '../tickets/use-is-slow.ts';
 import { noticeTexts as texts } from './notice-texts.ts';
 import styles from './basket-panel.module.css';
 import type { Basket, BasketNotice } from './basket.ts';
 import { describeRefusal } from './refusal-texts.ts';
+
+/** The seat map can show the visitor's own hold for this long after its end. */
+const MAP_DELAY_MS = 2000;
 
 interface NoticeProps {
   readonly hall: Hall;
@@ -18,18 +22,31 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
   switch (notice.type) {
     case 'taken': {
       const { alternative, seats } = notice;
-      const [others = seats] = [basket.seats.value].filter(({ length }) => length > 0);
-      const isSameRow = alternative !== null && others.some((seat) => layout.rowOf(seat) === layout.rowOf(alternative));
+      if (alternative !== null) hall.watchRow(layout.rowOf(alternative).index);
       return (
         <p class={styles['notice']}>
           <SeatSymbol look="held" />
           <span>
             {texts.taken(layout, seats)}{' '}
-            {alternative !== null && (
+            {alternative !== null && hall.lookOf(alternative) === 'free' && (
               <button type="button" class="link" data-leaves onClick={() => basket.toggle(alternative)}>
-                {texts.take(layout, alternative, isSameRow)}
+                {texts.take(layout, alternative, seats[0] ?? alternative)}
               </button>
             )}
+          </span>
+        </p>
+      );
+    }
+    case 'replaced': {
+      const seatIds = notice.seats.map((seat) => layout.seatIdOf(seat));
+      return (
+        <p class={styles['notice']}>
+          <span>
+            {texts.replaced(texts.places(layout, seatIds))}{' '}
+            <button type="button" class="link" data-leaves onClick={() => basket.takeBack(notice.seats)}>
+              {texts.takeBack}
+            </button>{' '}
+            {!notice.isTogether && texts.apart}
           </span>
         </p>
       );
@@ -40,6 +57,7 @@ export function Notice({ hall, basket, notice }: NoticeProps) {
     case 'full':
       return <p class={styles['notice']}>{texts.full(basket.maxSeats)}</p>;
     case 'none-found':
+    case 'withdrawn':
       return <p class={styles['notice']}>{notice.text}</p>;
     case 'apart':
       return <p class={styles['notice']}>{texts.apart}</p>;
@@ -65,6 +83,11 @@ function GoneSeats({ hall, basket, notice: { type, seats } }: GoneSeatsProps) {
   const { layout } = hall;
   for (const seat of seats) hall.watchRow(layout.rowOf(seat).index);
   const free = seats.filter((seat) => hall.lookOf(seat) === 'free');
+  const isMapCurrent = useIsSlow(hall.isReady, MAP_DELAY_MS);
+  const stateOf = (seat: number): string => {
+    if (free.includes(seat)) return texts.stillFree;
+    return isMapCurrent || hall.lookOf(seat) === 'sold' ? texts.gone : texts.checking;
+  };
   const holdAgain = (): void => {
     basket.holdAgain(seats);
     // A low screen closes the sheet of an empty basket, which would hide the focus when the seats return.
@@ -76,7 +99,7 @@ function GoneSeats({ hall, basket, notice: { type, seats } }: GoneSeatsProps) {
       <ul>
         {seats.map((seat) => (
           <li key={seat}>
-            {texts.place(layout, seat)}: {free.includes(seat) ? texts.stillFree : texts.gone}
+            {texts.place(layout, seat)}: {stateOf(seat)}
           </li>
         ))}
       </ul>

@@ -126,13 +126,13 @@ function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
   tabStorage.removeItem(payment.storageKey);
   const isInDoubt = wasUnknown && !provesUnpaid(problem);
   if (isInDoubt) setDoubt(layout.plan.eventId, true);
-  const isShownInBasket = (isInDoubt && !isTrueEitherWay(problem)) || problem?.code === 'SEAT_TAKEN';
+  const isWithdrawn = problem?.code === 'NOT_FOUND' && basket.withdraw(problem.seats ?? []);
+  const isShownInBasket = (isInDoubt && !isTrueEitherWay(problem)) || problem?.code === 'SEAT_TAKEN' || isWithdrawn;
   payment.state.value = { type: 'ready', problem: isShownInBasket ? null : problem };
   basket.setPrices(problem?.prices ?? []);
   basket.unlock();
   if (problem?.code === 'SEAT_TAKEN') {
-    // Only an order without a session gets objects instead of ids.
-    basket.refuse(((problem.seats ?? []) as string[]).map((seatId) => ({ seatId, state: 'HELD' })));
+    basket.refuse((problem.seats ?? []).map((seatId) => ({ seatId, state: 'HELD' })));
   }
   if (problem?.code === 'BASKET_GONE') basket.expire();
 }
@@ -147,6 +147,7 @@ function rememberTicket(layout: HallLayout, token: string, request: ReservationR
     startsAt,
     timeZone,
     seats: hallTexts.places(layout, request.seats),
+    count: request.seats.length,
     buyer: request.userId,
     card: lastDigitsOf(request.payment?.cardToken),
     isCancelled: false,

@@ -22,6 +22,7 @@ interface PaymentFormProps {
 }
 
 export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps) {
+  const form = useRef<HTMLFormElement>(null);
   const card = useRef<CardField>(null);
   const { stripe, challenges = false } = settings.value ?? {};
   // A test event is never paid with a real card.
@@ -30,21 +31,26 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   const isFree = total.amount === 0;
   const state = payment.state.value;
   const problem = state.type === 'ready' ? state.problem : null;
+  const invalidField = problem?.issues?.[0]?.field;
   const isHeld = basket.timer.secondsLeft.value !== null;
   const isInDoubt = hasDoubt(hall.plan.eventId);
   const isSending = state.type === 'sending';
 
   useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);
+  const seats = basket.seats.value.join();
+  useLayoutEffect(() => payment.forgetProblem(), [payment, seats]);
 
   // The pay button disappears while the outcome is unknown.
   const hadOutcome = useRef(true);
   useEffect(() => {
-    if (state.type === 'ready' && !hadOutcome.current) card.current?.focus();
+    const field = form.current?.elements.namedItem(invalidField ?? '') as HTMLElement | null | undefined;
+    if (state.type === 'ready' && !hadOutcome.current) (field ?? card.current)?.focus();
     hadOutcome.current = state.type === 'ready';
-  }, [state]);
+  }, [state, invalidField]);
 
   return (
     <form
+      ref={form}
       class={styles['pay']}
       aria-label={texts.payment}
       onSubmit={(event) => {
@@ -56,7 +62,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
         <span>{texts.total}</span>
         <b>{amount}</b>
       </p>
-      <ContactFields isRequired={requireContact} isDisabled={state.type !== 'ready'} />
+      <ContactFields isRequired={requireContact} isDisabled={state.type !== 'ready'} invalidField={invalidField} />
 
       {!isFree &&
         (stripe === undefined || isTestEvent ? (

@@ -31,6 +31,8 @@ function explain(problem: Problem): readonly [cause: string, next: string] {
   const { code, reason = '', total, detail } = problem;
   if (problem.holder !== undefined) return [hallTexts.limit(problem), ''];
   if (code === 'PAYMENT_DECLINED') return declines[reason] ?? ['Your card was declined.', OTHER_CARD];
+  if (problem.issues?.[0]?.field === 'email')
+    return ['The email address is not valid.', 'Please enter one address, such as anna@example.org.'];
   if (total !== undefined) return [`The total has changed to ${formatMoney(total)}.`, 'Please check it and pay again.'];
   return causes[code] ?? [`Your order could not be placed: ${detail}.`, ''];
 }

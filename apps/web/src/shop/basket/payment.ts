@@ -55,6 +55,12 @@ export class Payment {
     void sendAttempt(this, saved, async () => null);
   }
 
+  /** The problem of an attempt says nothing about other seats. */
+  forgetProblem(): void {
+    const state = this.state.peek();
+    if (state.type === 'ready' && state.problem !== null) this.state.value = { type: 'ready', problem: null };
+  }
+
   /** Stops repeating requests because the visitor has left the page. Another instance can resume the attempt. */
   close(): void {
     this.isClosed = true;

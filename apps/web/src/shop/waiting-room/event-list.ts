@@ -2,6 +2,7 @@
 import type { WaitingEvent } from '@seatlog/contracts';
 import { EVENTS_PER_PAGE, MIN_SEARCHED_EVENTS, searchEvents, searchTexts } from '../../page/event-search.ts';
 import { formatMoney, formatStart } from '../../page/formats.ts';
+import { closedSaleOf } from '../listed-sale.ts';
 import { lengthOf } from '../text-length.ts';
 import { element, setTexts, setVisible } from './elements.ts';
 import { waitingTexts as texts } from './waiting-texts.ts';
@@ -34,15 +35,20 @@ function detailsOf({ startsAt, timeZone, venue }: WaitingEvent): string {
 
 function linkTo(event: WaitingEvent): Node {
   const { eventId, name, priceFrom, currency, hasQueue } = event;
-  const price = priceFrom === null ? [] : [texts.from, create('b', {}, formatMoney({ amount: priceFrom, currency }))];
+  const closed = closedSaleOf(event, Date.now());
+  const action = closed === null ? texts.chooseSeats : texts.details;
+  const price =
+    priceFrom === null || closed?.hasPrice === false
+      ? []
+      : [texts.from, create('b', {}, formatMoney({ amount: priceFrom, currency }))];
   return create(
     'a',
     { href: `/hall/${eventId}` },
     create('h2', { 'data-length': lengthOf(name) }, name),
     create('p', {}, detailsOf(event)),
-    create('small', {}, hasQueue ? texts.hasQueue : ''),
+    create('small', {}, closed?.note ?? (hasQueue ? texts.hasQueue : '')),
     create('p', { class: 'price' }, ...price),
-    create('span', { class: 'button choose' }, hasQueue ? texts.join : texts.chooseSeats),
+    create('span', { class: 'button choose' }, hasQueue ? texts.join : action),
   );
 }
 

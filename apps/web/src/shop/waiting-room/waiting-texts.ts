@@ -94,4 +94,5 @@ export const waitingTexts = {
   hasQueue: 'High demand',
   join,
   chooseSeats: 'Choose seats',
+  details: 'Details',
 };
