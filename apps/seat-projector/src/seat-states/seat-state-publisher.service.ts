@@ -104,7 +104,8 @@ export class SeatStatePublisher implements OnApplicationBootstrap, BeforeApplica
       fetchMaxWaitMs: 2000,
       fetchMinBytes: 256 * 1024,
     });
-    for await (const { batches } of round.follow(consumer.polls({ signal }))) {
+    // `commitProgress` also covers a partition that has only aborted records, for which no transaction commits an offset.
+    for await (const { batches } of round.follow(consumer.polls({ signal, commitProgress: true }))) {
       await this.giveWay?.wait(signal);
       const applied = await this.#appliedParts(batches, signal);
       const offsets = applied.flatMap(({ batch: { topic, partition, records, nextOffset }, count }) =>
