@@ -40,6 +40,15 @@ const pidsIn = (dataDirectory: string): readonly number[] =>
   );
 
 describe('startStack', () => {
+  it('starts brokers that sync each record', async () => {
+    const dataDirectory = folderOfTest();
+    const options = { dataDirectory, steps: withSteps(dataDirectory, {}).steps };
+    await expect(startStack(options)).rejects.toThrow('aborted by the test');
+    expect(readFileSync(join(dataDirectory, 'broker-1.properties'), 'utf8')).toContain(
+      'log.flush.interval.messages=1\n',
+    );
+  });
+
   it('runs the steps in order when the servers are ready, and leaves nothing running if a step fails', async () => {
     const folder = folderOfTest();
     const dataDirectory = join(folder, 'stack');
