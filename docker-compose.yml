@@ -481,7 +481,7 @@ services:
     image: redis:7.4-bookworm
     init: true
     restart: unless-stopped
-    command: [redis-server, --appendonly, 'yes', --appendfsync, everysec, --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
+    command: [redis-server, --appendonly, 'yes', --appendfsync, always, --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
     volumes: ['redis-data:/data']
     deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s

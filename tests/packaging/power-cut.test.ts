@@ -29,6 +29,10 @@ it.each([
   expect(/^[ -]*(?:KAFKA_)?log.flush.interval.messages(?:=|: )'?(\d+)/im.exec(text)?.[1]).toBe('1');
 });
 
+it.each(['docker-compose.yml', 'infra/kubernetes/trial/stores.yaml'])('the Redis of %s syncs each write', (file) => {
+  expect(readFileSync(join(repositoryRoot, file), 'utf8')).toContain("--appendonly, 'yes', --appendfsync, always,");
+});
+
 it('acknowledged records survive a power cut of all brokers only if these sync', { tags: 'long' }, async () => {
   expect(await countSurvivors({ [SETTING]: '1' })).toBe(3);
   expect(await countSurvivors({})).toBe(0);

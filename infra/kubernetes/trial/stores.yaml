@@ -84,7 +84,7 @@ spec:
       containers:
         - name: redis
           image: redis:7.4-bookworm
-          args: [--requirepass, $(REDIS_PASSWORD), --appendonly, 'yes', --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
+          args: [--requirepass, $(REDIS_PASSWORD), --appendonly, 'yes', --appendfsync, always, --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
           env:
             - name: REDIS_PASSWORD
               valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_PASSWORD } }

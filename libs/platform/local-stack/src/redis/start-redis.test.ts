@@ -21,6 +21,7 @@ describe('startRedis', () => {
     const server = await startRedis({ dataDirectory: folder });
     await withClient(server.url, async (redis) => {
       expect(await redis.config('GET', 'maxmemory-policy')).toEqual(['maxmemory-policy', 'noeviction']);
+      expect(await redis.config('GET', 'appendfsync')).toEqual(['appendfsync', 'always']);
       expect(await redis.config('GET', 'bind')).toEqual(['bind', '127.0.0.1']);
       expect(await redis.eval("return redis.call('SET', KEYS[1], ARGV[1])", 1, 'seat', 'mine')).toBe('OK');
     });

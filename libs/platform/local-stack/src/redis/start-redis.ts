@@ -22,7 +22,7 @@ export interface RedisOptions {
   /** The data is in `<dataDirectory>/redis`, the log in `<dataDirectory>/logs`. */
   readonly dataDirectory: string;
   readonly port?: number;
-  /** Keeps an append-only file, which is synced every second. Default true; tests disable it. */
+  /** Keeps an append-only file, which is synced before each response. Default true; tests disable it. */
   readonly durable?: boolean;
   /** Number of numbered databases. Default 16. */
   readonly databases?: number;
@@ -65,7 +65,8 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
     databases,
     'maxmemory-policy': 'noeviction',
     appendonly: durable ? 'yes' : 'no',
-    appendfsync: 'everysec',
+    // Redis has the only copy of a buyer's address until a worker has stored the order.
+    appendfsync: 'always',
     // No snapshots, because the append-only file is the only persistence.
     save: '',
     daemonize: 'no',
