@@ -452,7 +452,7 @@ services:
       - 127.0.0.1:${BROKER_3_HTTP_PORT:-9406}:9404
     volumes: ['broker-3-data:/var/lib/seatlog/broker']
 
-  # Not published outside this project's network, so it needs no password.
+  # It has no password and no published port. On Linux, users of this machine can still reach it at the container's address.
   postgres:
     image: postgres:18-bookworm
     init: true
