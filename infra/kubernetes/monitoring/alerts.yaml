@@ -131,7 +131,7 @@ spec:
           labels: { severity: critical }
           annotations:
             summary: 'The disk of {{ $labels.instance }} is full.'
-            description: 'Free some space, or shorten the retention. The broker needs no restart.'
+            description: 'Free some space, or enlarge the disk. The broker needs no restart.'
         - alert: SeatlogTokenSecretsDiffer
           expr: max(seatlog_token_secret_mismatches) > 0
           for: 2m

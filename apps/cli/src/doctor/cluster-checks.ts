@@ -125,7 +125,11 @@ async function checkDisks(admin: Admin, { brokers }: ClusterDescription): Promis
     if (totalBytes === null || usableBytes === null || usableBytes >= MIN_FREE_SHARE * totalBytes) return [];
     const message = `${subject} has ${Math.floor((100 * usableBytes) / totalBytes)} % free space`;
     return [
-      { status: 'warning', message, hint: 'find large topics with `seatlog log-dirs`, and lower their retention' },
+      {
+        status: 'warning',
+        message,
+        hint: 'enlarge the disk, or find large topics with `seatlog log-dirs`; before you lower the retention of a shop, read docs/reference/losses.md#retention',
+      },
     ];
   });
   return findings.length > 0 ? findings : [{ status: 'ok', message: 'all log directories are online' }];
