@@ -100,7 +100,7 @@ spec:
               valueFrom: { secretKeyRef: { name: ticketing, key: REDIS_URL } }
             - name: TOKEN_SECRET
               valueFrom: { secretKeyRef: { name: ticketing, key: TOKEN_SECRET } }
-            # Without these two, mails stay in the mailbox of the console.
+            # Without these two, mails stay in the mailbox of the console, or wait in a public shop.
             - name: SMTP_URL
               valueFrom: { secretKeyRef: { name: ticketing, key: SMTP_URL, optional: true } }
             - name: MAIL_FROM

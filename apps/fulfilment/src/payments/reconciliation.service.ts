@@ -26,7 +26,7 @@ const ORDERS_PER_TRANSACTION = 100;
  * here. So each transaction is followed by a pause of several times its length, in which they catch up (E25).
  */
 const CANCELLATION_PAUSE = { factor: 5, maxMs: 5000 };
-/** The first search looks back this far. That is longer than the retention of a message, and than an authorization lasts. */
+/** The first search looks back this far. That is longer than an authorization lasts. */
 const FIRST_SEARCH_MS = 30 * 24 * 3_600_000;
 /** Later searches overlap by this much, because an order with several seats can be decided long after it was stored. */
 const OVERLAP_MS = 24 * 3_600_000;

@@ -18,7 +18,7 @@ const HOUR_MS = 60 * 60 * 1000;
 /** Until then, a retry of an order can still get its stored response. */
 const KEEP_IN_REDIS_MS = 24 * HOUR_MS;
 const MAX_CONTACTS_PER_BATCH = 1000;
-/** The default retention of the log, from which a message can be delivered again. */
+/** The primary key of `refunds` refuses a message that is delivered again after this time. */
 const KEEP_IN_INBOX_MS = 7 * 24 * HOUR_MS;
 const MAX_MESSAGES_PER_BATCH = 20_000;
 /** A run after a large event takes minutes, and nobody waits for it. */

@@ -7,7 +7,7 @@ import { type RedisClient, scanKeys } from './redis-connection.ts';
 import { rethrow } from './seat-lock-error.ts';
 
 const PREFIX = 'seatlog:contact:';
-/** The default retention of the log, in which the order waits. Contacts of unpaid orders expire too. */
+/** About as long as the authorization of a waiting order lasts. Contacts of unpaid orders expire too. */
 const TTL_SECONDS = 7 * 24 * 60 * 60;
 /** A standby that takes over can lack the last commits. The replay must then still find their contacts. */
 const STORED_TTL_SECONDS = 60 * 60;

@@ -1,7 +1,6 @@
 /**
- * The state of the simulated provider, in SQLite, so that its memory does not grow with the payments. A commit is in
- * the page cache: it survives a killed process, and a power failure loses the latest ones. The file grows by about 2 KB
- * per order.
+ * The state of the simulated provider, in SQLite, so that its memory does not grow with the payments. Each commit is
+ * synced, so it survives a power failure. The file grows by about 2 KB per order.
  */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { setImmediate as nextTurn } from 'node:timers/promises';
