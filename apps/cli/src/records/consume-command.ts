@@ -38,7 +38,7 @@ function defineCommand(program: CommandUnknownOpts) {
     .addOption(new Option('-C').implies({ fromBeginning: true }).hideHelp())
     .option(
       '-o, --offset <offset>',
-      'beginning, end, stored, an offset, -n for the last n, s@<ms>, e@<ms>',
+      'beginning, end, stored, an offset, -n for the last n records of each partition, s@<ms>, e@<ms>',
       parseOffset,
     )
     .option('-e, --exit', 'exit at the current end of the partitions; implies --from-beginning')
@@ -76,7 +76,8 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
 
     const client = await context.connect();
     const partitions = await partitionsToRead(client.admin(), names, options);
-    const { start, end } = await resolveRange(client.admin(), partitions, range, settings);
+    const { signal } = context.terminal;
+    const { start, end } = await resolveRange(client, partitions, range, settings, signal);
     const open = settings.groupId === undefined || options.partition !== undefined ? assign : subscribe;
     const consumer = open(client, settings, partitions, start);
     if (!quiet && !commits && range.start === undefined && (settings.autoOffsetReset ?? 'latest') === 'latest') {
@@ -84,7 +85,6 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
     }
 
     let count = 0;
-    const { signal } = context.terminal;
     const limits = {
       signal,
       maxRecords: options.maxMessages,

@@ -1,11 +1,12 @@
-import type { Admin, ConsumerOptions, TopicPartition } from '@seatlog/kafka-client';
+import type { ConsumerOptions, KafkaClient, TopicPartition } from '@seatlog/kafka-client';
 import { bareValue, parseDate, parseInteger } from '@seatlog/runtime';
 import { optionValue } from '../arguments.ts';
 import { listOffsets, type OffsetLookup, offsetLookup } from '../partitions.ts';
+import { startOfLastRecords } from './last-records.ts';
 
 /** Values of `--offset`. Times are in milliseconds since the epoch. */
 export interface OffsetRange {
-  /** A negative number counts from the end. */
+  /** A negative number counts records from the end of each partition. */
   readonly start?: 'earliest' | 'latest' | number | { readonly time: number };
   readonly endTime?: number;
 }
@@ -28,11 +29,14 @@ const parseTime = optionValue((text) =>
 
 /** Returns the first offset of each partition, or null if the range has no start, and the offset after the last. */
 export async function resolveRange(
-  admin: Admin,
+  client: KafkaClient,
   partitions: readonly TopicPartition[],
   { start, endTime }: OffsetRange,
-  { isolationLevel = 'read_uncommitted' }: ConsumerOptions,
+  settings: ConsumerOptions,
+  signal: AbortSignal,
 ): Promise<{ start: OffsetLookup; end: OffsetLookup }> {
+  const admin = client.admin();
+  const { isolationLevel = 'read_uncommitted' } = settings;
   const latest = offsetLookup(await admin.listOffsets(partitions, 'latest', { isolationLevel }));
   const atTime = async (time: number): Promise<OffsetLookup> => {
     const found = await listOffsets(admin, partitions, time);
@@ -42,11 +46,11 @@ export async function resolveRange(
   if (start === undefined) return { start: () => null, end };
   if (start === 'latest') return { start: latest, end };
   if (typeof start === 'object') return { start: await atTime(start.time), end };
+  if (typeof start === 'number' && start < 0)
+    return { start: await startOfLastRecords(client, partitions, { count: -start, end, settings, signal }), end };
   const earliest = await listOffsets(admin, partitions, 'earliest');
   if (start === 'earliest') return { start: earliest, end };
-  const withinLog: OffsetLookup = (partition) => {
-    const last = latest(partition) ?? 0;
-    return Math.min(Math.max(start < 0 ? last + start : start, earliest(partition) ?? 0), last);
-  };
+  const withinLog: OffsetLookup = (partition) =>
+    Math.min(Math.max(start, earliest(partition) ?? 0), latest(partition) ?? 0);
   return { start: withinLog, end };
 }

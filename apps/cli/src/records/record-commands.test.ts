@@ -89,6 +89,22 @@ describe('consume', () => {
     });
   });
 
+  it('prints the last records, although markers and aborted records take offsets', async () => {
+    const { cluster, ok } = await withBroker();
+    await using client = createClient(cluster.clientOptions);
+    const producer = client.producer({ transactionalId: 'seller' });
+    for (const value of ['a', 'b', 'c'])
+      await producer.transaction((transaction) => transaction.send({ topic: 'seats', value }));
+    const aborted = producer.transaction(async (transaction) => {
+      await transaction.send({ topic: 'seats', value: 'aborted' });
+      throw new Error('declined');
+    });
+    await expect(aborted).rejects.toThrow('declined');
+    expect(await ok('consume seats -o -1 -e')).toBe('aborted\n');
+    expect(await ok('consume seats -o -2 -e --isolation-level read_committed')).toBe('b\nc\n');
+    expect(await ok('consume seats -o -5 -e -G readers')).toBe('a\nb\nc\naborted\n');
+  });
+
   it('rejects unknown topics and partitions, and creates none', async () => {
     const { ok, run } = await withBroker();
     expect((await run('consume seets')).stderr).toContain('seatlog topics list');
