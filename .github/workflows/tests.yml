@@ -41,4 +41,6 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - uses: ./.github/actions/test-programs
-      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" npm run test:long
+      - name: Choose a new seed for the property tests
+        run: echo "PROPERTY_SEED=$(shuf -i 2-2147483647 -n 1)" | tee -a "$GITHUB_ENV" "$GITHUB_STEP_SUMMARY"
+      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" "PROPERTY_SEED=$PROPERTY_SEED" npm run test:long

@@ -7,7 +7,7 @@ import { parseList, parseNumberList } from './lists.ts';
 import { parseBoolean, parseChoice, parseInteger, parseLong, parseNumber } from './numbers.ts';
 import { parseDate, parseDuration, parseSize } from './quantities.ts';
 
-const SEEDED = { seed: 23, numRuns: 2000 };
+const MANY_RUNS = { numRuns: 2000 };
 
 /** Each parser, with texts and their values, and with texts and a part of their errors. */
 const PARSERS: Record<string, [(text: string) => unknown, Record<string, unknown>, Record<string, string>]> = {
@@ -87,7 +87,7 @@ describe.each(Object.entries(PARSERS))('the parser of a %s', (_, [parse, values,
       fc.string({ unit: 'binary' }),
       fc.string({ unit: fc.constantFrom(...pieces), maxLength: 4 }),
     );
-    fc.assert(fc.property(texts, expectResultOrNamedError), SEEDED);
+    fc.assert(fc.property(texts, expectResultOrNamedError), MANY_RUNS);
   });
 
   // Quadratic work on a million characters would take hours.
@@ -103,7 +103,7 @@ it('reads every 64-bit integer exactly', () => {
   const longs = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n);
   fc.assert(
     fc.property(longs, (long) => parseLong(String(long)) === long),
-    SEEDED,
+    MANY_RUNS,
   );
 });
 
@@ -117,6 +117,6 @@ it('never reads a number with separators of thousands as another number', () => 
         return error instanceof InputError;
       }
     }),
-    SEEDED,
+    MANY_RUNS,
   );
 });
