@@ -57,6 +57,7 @@ export function parseMatrixFile(text: string, file: string): unknown {
   const document = parseDocument(plain, { merge: true, uniqueKeys: false, prettyErrors: false, lineCounter });
   const [error] = document.errors;
   if (error?.code === 'MULTIPLE_DOCS') throw invalid(error.pos[0], 'a second document begins');
+  if (error?.code === 'RESOURCE_EXHAUSTION') throw invalid(error.pos[0], 'the file is nested too deeply');
   if (error !== undefined) throw invalid(error.pos[0], error.message);
   visit(document, {
     Map(_, map) {

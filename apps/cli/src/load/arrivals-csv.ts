@@ -10,7 +10,7 @@ const TIME =
   /^(time|timestamp|datetime|date|ts|t|at|createdat|arrival|arrivedat|s|sec|seconds?|elapsed|offset)(ins|s|seconds|utc)?$/;
 const COUNT = /^(count|n|value|arrivals|buyers|visitors|visits|users|sessions|requests|orders|hits)$/;
 const RATE = /^(rate|rps|qps)$|pers(ec|econd)?$/;
-const CLOCK = /^(.*?)[T\s,]*(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)\s*([ap]m)?$/i;
+const CLOCK = /^(.{0,60}?)[T\s,]{0,20}(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)\s*([ap]m)?$/i;
 const SERIAL_DATE = /^[3-6]\d{4}[.,]\d{5,}$/;
 /** Smaller numbers count from the start of the recording, and larger ones from 1970. */
 const MIN_EPOCH_SECONDS = 1e9;
