@@ -6,7 +6,7 @@ import { assignSeatIds, type LabelledSeat, sectionIdsOf } from '@seatlog/seating
 import type { DraftPlan, DraftSeat } from './draft.ts';
 import type { EventSettings } from './event-schema.ts';
 import { foldName } from './labels.ts';
-import { MAX_PARTS, MAX_SEATS_PER_EVENT } from './limits.ts';
+import { MAX_COORDINATE, MAX_PARTS, MAX_SEATS_PER_EVENT, MAX_SELECTED_SEATS } from './limits.ts';
 import { parsePrice } from './numbers.ts';
 import { lineOf, listNames, type Path, type Problems, type Source } from './problems.ts';
 import { SeatIndex } from './seat-index.ts';
@@ -40,26 +40,35 @@ export function buildHall(plan: DraftPlan, context: Context): Hall {
   for (const [kind, size] of Object.entries({
     sections: index.sections.size,
     categories: index.categories.size,
-    shapes: plan.areas.length,
   })) {
     if (size > MAX_PARTS)
       throw problems.fatal({ source, at: ['plan'] }, `the plan has ${size} ${kind}, but the limit is ${MAX_PARTS}`);
   }
   problems.throwIfAny();
-  markSeats(index, context);
-  setPrices(index, context);
+  const select = selectorOf(index, context);
+  markSeats(select, context);
+  setPrices(index, select, context);
   const sections = listSections(index, plan.areas, context);
   const seats = [...index.seats.map(toLabelledSeat), ...standingSeats(context)];
   if (settings.stage !== undefined && !plan.seats.some(({ position }) => position !== null)) {
     problems.add({ source, at: ['stage'] }, 'stage needs a plan whose seats have positions');
   }
+  const stage = settings.stage ?? findStage(plan.areas);
+  // Positions are sums, so they can leave the limits that their parts keep.
+  const positions = [
+    stage,
+    ...plan.areas.map(({ position }) => position),
+    ...plan.seats.map(({ position }) => position),
+  ];
+  if (positions.some((at) => at !== null && Math.max(Math.abs(at.x), Math.abs(at.y)) > MAX_COORDINATE))
+    problems.add({ source, at: ['plan'] }, `a part of the plan is too far away; stay within ${MAX_COORDINATE} of 0`);
   problems.throwIfAny();
   warnOfLowPrices(seats, context);
   const colors = new Map(plan.categories.map(({ name, color }) => [renamed.get(name) ?? name, color]));
   return {
     categories: [...new Set(seats.map(({ category }) => category))].map((name) => ({ name, color: colors.get(name) })),
     areas: plan.areas,
-    stage: settings.stage ?? findStage(plan.areas),
+    stage,
     sections,
     seats: assignSeatIds(settings.id, sections, seats),
   };
@@ -85,16 +94,30 @@ function renameCategories(
   return renamed;
 }
 
-function select(index: SeatIndex, selector: string, at: Path, { source, problems }: Context): readonly DraftSeat[] {
-  return problems.attempt({ source, at }, String(at[0]), () => index.select(selector)) ?? [];
+type Select = (selector: string, at: Path) => readonly DraftSeat[];
+
+/** All selections share one limit, because a short line can name every seat of the hall. */
+function selectorOf(index: SeatIndex, { source, problems }: Context): Select {
+  let selected = 0;
+  return (selector, at) => {
+    const place = { source, at };
+    const count = (seats: number): void => {
+      selected += seats;
+      if (selected <= MAX_SELECTED_SEATS) return;
+      const problem = `prices, blocked and flags name more rows and seats than the limit of ${MAX_SELECTED_SEATS}`;
+      throw problems.fatal(place, `${problem}; use selections that overlap less`);
+    };
+    return problems.attempt(place, String(at[0]), () => index.select(selector, count)) ?? [];
+  };
 }
 
-function markSeats(index: SeatIndex, context: Context): void {
+function markSeats(select: Select, context: Context): void {
   const { blocked = [], flags = {} } = context.settings;
   const selected = (selectors: readonly string[], at: Path): ReadonlySet<DraftSeat> => {
     const seats = new Set<DraftSeat>();
-    for (const selector of new Set(selectors)) {
-      for (const seat of select(index, selector, [...at, selectors.indexOf(selector)], context)) seats.add(seat);
+    const positions = new Map(selectors.map((selector, position) => [selector, position]));
+    for (const [selector, position] of positions) {
+      for (const seat of select(selector, [...at, position])) seats.add(seat);
     }
     return seats;
   };
@@ -108,14 +131,14 @@ function markSeats(index: SeatIndex, context: Context): void {
 }
 
 /** The price of the smallest selection wins, so that the order of the lines does not matter. */
-function setPrices(index: SeatIndex, context: Context): void {
+function setPrices(index: SeatIndex, select: Select, context: Context): void {
   const { settings, source, problems } = context;
   const standing = new Set(settings.standing?.map(({ name }) => name));
   const entries = Object.entries(settings.prices ?? {}).flatMap(([selector, text]) => {
     if (standing.has(selector) && !index.categories.has(selector)) return [];
     const at = ['prices', selector];
     const price = problems.attempt({ source, at }, 'price', () => parsePrice(text, settings.currency)) ?? 0;
-    return [{ price, seats: select(index, selector, at, context) }];
+    return [{ price, seats: select(selector, at) }];
   });
   for (const { price, seats } of entries.sort((a, b) => b.seats.length - a.seats.length)) {
     for (const seat of seats) seat.price = price;
@@ -167,13 +190,19 @@ function listSections(
       if (id !== undefined) ids.add(id);
     }
   }
+  const boxes = boxesByText(areas);
   const described = Map.groupBy(sections, ({ name }) => name);
   const listed = [
     ...[...index.sections.keys()].map((title) => {
       const entries = described.get(title) ?? [];
       return { title, id: entries[0]?.id, aisles: entries.find(({ aisles }) => aisles !== undefined)?.aisles };
     }),
-    ...standing.map(({ name, id, area }) => ({ title: name, id, standing: true, box: area ?? findBox(areas, name) })),
+    ...standing.map(({ name, id, area }) => ({
+      title: name,
+      id,
+      standing: true,
+      box: area ?? boxes.get(foldName(name)),
+    })),
   ];
   const sectionIds = sectionIdsOf(listed);
   return listed.map(({ id: _id, ...section }, position) => ({ name: sectionIds[position] ?? '', ...section }));
@@ -218,12 +247,14 @@ function warnOfLowPrices(seats: readonly LabelledSeat[], { settings: { currency 
   );
 }
 
-function findBox(areas: readonly HallArea[], name: string): HallSection['box'] {
-  const area = areas.find(
-    ({ shape, rotation, text }) =>
-      shape === 'rectangle' && rotation === 0 && foldName(text?.text ?? '') === foldName(name),
-  );
-  return area?.shape === 'rectangle' ? { ...area.position, width: area.width, height: area.height } : undefined;
+/** Returns the first upright rectangle for each folded text. */
+function boxesByText(areas: readonly HallArea[]): ReadonlyMap<string, HallSection['box']> {
+  const boxes = new Map<string, HallSection['box']>();
+  for (const area of areas.toReversed()) {
+    if (area.shape !== 'rectangle' || area.rotation !== 0) continue;
+    boxes.set(foldName(area.text?.text ?? ''), { ...area.position, width: area.width, height: area.height });
+  }
+  return boxes;
 }
 
 /** Returns the place of the stage's label. */

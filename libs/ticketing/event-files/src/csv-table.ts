@@ -1,5 +1,6 @@
 /** Splits CSV as spreadsheets save it into a header and rows. */
 import { trimSpaces } from '@seatlog/runtime';
+import { MAX_CELLS, MAX_COLUMNS } from './limits.ts';
 import type { Problems, Source } from './problems.ts';
 import { type CsvRow, splitCsv } from './split-csv.ts';
 
@@ -14,8 +15,6 @@ const DELIMITERS = [',', ';', '\t', '|'];
 const MAX_HEADER_LINE = 50;
 /** The apostrophe that keeps a spreadsheet from reading a signed number as a formula. */
 const NUMBER_GUARD = /^'(?=[+-][\d.,]+$)/;
-/** Of a header. */
-const MAX_COLUMNS = 1000;
 
 export interface TableOptions {
   /** The higher, the surer it is that the cells are the header. The first line with the highest rank is taken. */
@@ -52,7 +51,11 @@ export function readCsvTable(
       problems.warn({ source, at: above + 1 }, 'ignoring this line above the header');
     }
   }
-  const body = text.slice(titles.reduce((length, title) => length + title.length + 1, 0));
+  const body = text
+    .slice(titles.reduce((length, title) => length + title.length + 1, 0))
+    // A spreadsheet can save a million rows of empty cells.
+    .replaceAll(new RegExp(`^[ ${delimiter}]+$`, 'gm'), '');
+  refuseLargeTable(body, delimiter, maxRows, (line, problem) => problems.fatal({ source, at: index + line }, problem));
   const [header, ...rows] = splitCsv(body, {
     delimiter,
     firstLine: index + 1,
@@ -62,9 +65,37 @@ export function readCsvTable(
   });
   const excess = rows[maxRows];
   if (excess !== undefined) throw problems.fatal({ source, at: excess.line }, `an event has at most ${maxRows} seats`);
+  if (header !== undefined && header.cells.length > MAX_COLUMNS)
+    throw problems.fatal({ source, at: header.line }, `the header has more columns than the limit of ${MAX_COLUMNS}`);
   // Exports that were joined repeat their header.
   const names = header?.cells.join();
   return header === undefined ? null : { delimiter, header, rows: rows.filter(({ cells }) => cells.join() !== names) };
+}
+
+/** Counts before the text is split, because cells need many times the memory of their text. */
+function refuseLargeTable(
+  text: string,
+  delimiter: string,
+  maxRows: number,
+  refuse: (line: number, problem: string) => Error,
+): void {
+  let line = 1;
+  let filledLines = 0;
+  let cells = 0;
+  for (let at = 0; at < text.length; at++) {
+    if (text[at] === delimiter) cells++;
+    else if (text[at] === '\n') {
+      // Cells can have line breaks, so a list may have more lines than rows.
+      if (text[at - 1] !== '\n' && ++filledLines > 2 * maxRows)
+        throw refuse(line, `an event has at most ${maxRows} seats`);
+      line++;
+    }
+    if (cells + filledLines > MAX_CELLS)
+      throw refuse(
+        line,
+        `the file has more cells than the limit of ${MAX_CELLS}; delete the columns that are not used`,
+      );
+  }
 }
 
 /** Removes what keeps a cell text: an apostrophe, `="007"`, or quotes after a space. */

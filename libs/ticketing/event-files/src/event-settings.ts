@@ -1,6 +1,6 @@
 /** Parses the text of an event file: YAML, or JSON as a subset of it. */
 import { versionProblem } from '@seatlog/booking';
-import { quoted } from '@seatlog/runtime';
+import { errorMessage, quoted } from '@seatlog/runtime';
 import {
   type Document,
   isMap,
@@ -18,12 +18,18 @@ import type { z } from 'zod';
 import { EVENT_FILE_VERSION, eventFileSchema, type EventSettings } from './event-schema.ts';
 import { foldName, parseLabel } from './labels.ts';
 import { formatPath, type Path, type Problems, type Source } from './problems.ts';
+import { checkTokens, checkYaml, TOO_DEEP } from './yaml-limits.ts';
+import { MAX_PROBLEMS } from './limits.ts';
 
 const SYNTAX_HINT = 'indent with spaces, and put quotes around text with a colon or #';
 const COMMA_HINT = 'inside { }, put quotes around a value with a comma';
 const HASH_HINT = 'put quotes around text with #';
 /** Settings with free text that buyers read. */
 const TITLES: ReadonlySet<unknown> = new Set(['name', 'address', 'description']);
+const SYNTAX_PROBLEMS: Readonly<Record<string, string>> = {
+  MULTIPLE_DOCS: 'a second document begins; use one file per event',
+  RESOURCE_EXHAUSTION: TOO_DEEP,
+};
 const EXPECTED: Readonly<Record<string, string>> = {
   string: 'a single value',
   array: 'a list, such as [a, b]',
@@ -41,6 +47,7 @@ export function readEventSettings(
 ): { settings: EventSettings; source: Source } {
   const lineCounter = new LineCounter();
   const plain = text.replaceAll(/\p{Zs}/gu, ' ').replaceAll(/[\u200b\u2060]/g, '');
+  checkTokens(plain, (at, problem) => problems.fatal({ source: { file, lineOf: () => null }, at }, problem));
   // The library's check of unique keys takes quadratic time.
   const document = parseDocument(plain, {
     schema: 'failsafe',
@@ -58,10 +65,7 @@ export function readEventSettings(
   const source: Source = { file, lineOf };
   const [error] = document.errors;
   if (error !== undefined) {
-    const message =
-      error.code === 'MULTIPLE_DOCS'
-        ? 'a second document begins; use one file per event'
-        : `${error.message}; ${SYNTAX_HINT}`;
+    const message = SYNTAX_PROBLEMS[error.code] ?? `${error.message}; ${SYNTAX_HINT}`;
     throw problems.fatal({ source, at: lineAt(error.pos[0]) }, message);
   }
   if (!isMap(document.contents)) {
@@ -70,6 +74,7 @@ export function readEventSettings(
   if (document.has('zones')) {
     throw problems.fatal({ source, at: 1 }, 'this is a seating plan; name it under plan in an event file');
   }
+  checkYaml(document.contents, (offset, problem) => problems.fatal({ source, at: lineAt(offset) }, problem));
   const version = document.get('version');
   const newer =
     typeof version === 'string' && /^\d+$/.test(version)
@@ -84,15 +89,15 @@ export function readEventSettings(
 
   let data: unknown;
   try {
-    data = document.toJS();
+    data = document.toJS({ maxAliasCount: -1 });
   } catch (cause) {
-    // Unknown aliases, and too many of them.
-    if (!(cause instanceof ReferenceError)) throw cause;
-    throw problems.fatal({ source, at: [] }, `${cause.message}; put quotes around text that starts with *`);
+    // Such as an alias of a setting that has no value.
+    throw problems.fatal({ source, at: 1 }, `${errorMessage(cause)}; check the anchors and aliases`);
   }
   const result = eventFileSchema.safeParse(data, { reportInput: true });
   if (result.success) return { settings: result.data, source };
-  for (const [at, message] of result.error.issues.flatMap(describeIssue)) problems.add({ source, at }, message);
+  for (const [at, message] of result.error.issues.slice(0, MAX_PROBLEMS).flatMap(describeIssue))
+    problems.add({ source, at }, message);
   problems.throwIfAny();
   throw result.error;
 }
@@ -141,7 +146,7 @@ function tidy(
 function describeIssue(issue: z.core.$ZodIssue): (readonly [Path, string])[] {
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
-    return issue.keys.map((key) => {
+    return issue.keys.slice(0, MAX_PROBLEMS).map((key) => {
       const known = path.length === 0 ? Object.keys(eventFileSchema.shape) : [];
       const similar = known.find((name) => foldName(name).startsWith(foldName(key).slice(0, 12)));
       const hint = similar === undefined ? 'check its spelling and indentation' : `did you mean ${similar}?`;

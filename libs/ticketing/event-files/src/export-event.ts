@@ -1,6 +1,6 @@
 import { formatPrice } from '@seatlog/booking';
 import type { EventDefinition } from '@seatlog/seating-plans/definitions';
-import { stringify } from 'yaml';
+import { Scalar, stringify } from 'yaml';
 import { EVENT_FILE_VERSION } from './event-schema.ts';
 import { writePretixDrawing } from './pretix-plan.ts';
 import { writeSeatList } from './seat-list.ts';
@@ -21,6 +21,7 @@ export function exportEvent({ details, hall }: EventDefinition): Map<string, str
   if (hasDrawing) files.set(`${eventId}.json`, writePretixDrawing(name, hall));
   const logo = organiser?.logo && logoFile && `${eventId}-logo.${organiser.logo.format}`;
   if (logo && logoFile) files.set(logo, logoFile);
+  const drawing = hasDrawing ? `${eventId}.json` : undefined;
   const standing = hall.sections.filter((section) => section.standing);
   const settings = {
     version: EVENT_FILE_VERSION,
@@ -39,9 +40,10 @@ export function exportEvent({ details, hall }: EventDefinition): Map<string, str
     maxSeatsPerOrder: details.maxSeatsPerOrder,
     requireContact: details.requireContact === true || undefined,
     test: details.test,
-    plan: seats.length > 0 ? `${eventId}.csv` : undefined,
-    drawing: hasDrawing ? `${eventId}.json` : undefined,
-    stage: hall.stage ?? undefined,
+    plan: seats.length > 0 ? `${eventId}.csv` : drawing,
+    drawing: seats.length > 0 ? drawing : undefined,
+    // Without positions, the stage can only have come from the drawing.
+    stage: seats.some(({ position }) => position !== null) ? (hall.stage ?? undefined) : undefined,
     sections: hall.sections
       .filter((section) => !section.standing)
       .map((section) => ({ name: section.title ?? section.name, id: section.name, aisles: section.aisles })),
@@ -53,5 +55,12 @@ export function exportEvent({ details, hall }: EventDefinition): Map<string, str
       area: section.box,
     })),
   };
-  return new Map([[`${eventId}.yaml`, stringify(settings, { aliasDuplicateObjects: false })], ...files]);
+  return new Map([[`${eventId}.yaml`, stringify(settings, keepQuotes, { aliasDuplicateObjects: false })], ...files]);
+}
+
+/** The reader takes curly quotes around a plain value for those of a word processor, and removes them. */
+function keepQuotes(_key: unknown, value: unknown): unknown {
+  return typeof value === 'string' && /^[“„‘]/.test(value)
+    ? Object.assign(new Scalar(value), { type: Scalar.QUOTE_DOUBLE })
+    : value;
 }

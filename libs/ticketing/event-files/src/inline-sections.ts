@@ -1,7 +1,7 @@
 import { parseInteger } from '@seatlog/runtime';
 import type { DraftSeat } from './draft.ts';
 import type { EventSettings } from './event-schema.ts';
-import { expandLabels } from './labels.ts';
+import { countLabels, type LabelRun, labelsOf, parseLabelList } from './labels.ts';
 import { MAX_SEATS_PER_EVENT } from './limits.ts';
 import { parsePrice } from './numbers.ts';
 import type { Problems, Source } from './problems.ts';
@@ -25,15 +25,14 @@ export function readInlineSections(
     const labels = read('seats', countOrLabels) ?? [];
     const price = read('price', (text) => parsePrice(text, currency)) ?? null;
     const { name: sectionLabel, category = '', frontRows = [] } = section;
-    if (
-      rows.length > 0 &&
-      labels.length > 0 &&
-      (frontRows.length > rows.length || frontRows.some((count) => count > labels.length))
-    ) {
+    const [rowCount, seatCount] = [countLabels(rows), countLabels(labels)];
+    if (rowCount === 0 || seatCount === 0) continue;
+    if (frontRows.length > rowCount || frontRows.some((count) => count > seatCount)) {
       problems.add({ source, at: [...at, 'frontRows'] }, 'frontRows has more rows or seats than the section');
     }
-    for (const [order, rowLabel] of rows.entries()) {
-      for (const seatLabel of labels.slice(0, frontRows[order])) {
+    let order = 0;
+    for (const rowLabel of labelsOf(rows)) {
+      for (const seatLabel of labelsOf(labels).take(frontRows[order++] ?? seatCount)) {
         seats.push({
           source,
           at,
@@ -54,7 +53,7 @@ export function readInlineSections(
   return seats;
 }
 
-function countOrLabels(text: string): readonly string[] {
+function countOrLabels(text: string): LabelRun[] {
   const isCount = /^[+-]?\d+(?:[.,]\d{3}|\.\d+)?$/.test(text.trim());
-  return expandLabels(isCount ? `1-${parseInteger(text, { min: 1, max: MAX_SEATS_PER_EVENT })}` : text);
+  return parseLabelList(isCount ? `1-${parseInteger(text, { min: 1, max: MAX_SEATS_PER_EVENT })}` : text);
 }

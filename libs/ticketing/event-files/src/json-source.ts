@@ -1,39 +1,68 @@
+/** Looks at the structure of JSON text, because `JSON.parse` has no limits and reports no positions. */
+import { MAX_DEPTH, MAX_PLAN_VALUES } from './limits.ts';
 import type { Path, Source } from './problems.ts';
 
-/** An object or array: the line of its opening bracket, and the objects and arrays in it. */
+/** An object or array, at its opening bracket. */
 interface Container {
+  readonly offset: number;
   readonly line: number;
-  readonly children: Map<PropertyKey, Container>;
-  /** The name or index of the member that is being read. */
-  key: string | number;
+  /** The objects and arrays in it. They are found on demand. */
+  children?: ReadonlyMap<PropertyKey, Container>;
 }
 
-/** Finds the line of the object that contains a value of valid JSON, because `JSON.parse` reports no positions. */
+/** Returns the limit that the text exceeds, or null. Parsed JSON can need 20 times the memory of its text. */
+export function exceededLimit(json: string): string | null {
+  let depth = 0;
+  let values = 0;
+  for (let at = 0; at < json.length; at++) {
+    const character = json[at];
+    if (character === '"') at = endOfString(json, at);
+    else if (character === '}' || character === ']') depth--;
+    else if (character === ',' || character === '{' || character === '[') {
+      if (character !== ',' && ++depth > MAX_DEPTH) return `is nested deeper than the limit of ${MAX_DEPTH} levels`;
+      if (++values > MAX_PLAN_VALUES) return `has more values than the limit of ${MAX_PLAN_VALUES}`;
+    }
+  }
+  return null;
+}
+
+/** Finds the line of the object or array that contains a value of valid JSON. */
 export function jsonSource(json: string, file: string): Source {
-  let root: Container | undefined;
+  const whole: Container = { offset: -1, line: 1 };
   const lineOf = (path: Path): number => {
-    root ??= indexLines(json);
-    return path.reduce((node, key) => node.children.get(key) ?? node, root.children.get(0) ?? root).line;
+    let container = whole;
+    for (const key of [0, ...path]) {
+      container.children ??= childrenOf(json, container);
+      container = container.children.get(key) ?? container;
+    }
+    return container.line;
   };
   return { file, lineOf };
 }
 
-function indexLines(json: string): Container {
-  const root: Container = { line: 1, children: new Map(), key: 0 };
-  const open = [root];
-  let line = 1;
-  let lastText = '';
-  for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:\n]/g)) {
-    const parent = open.at(-1) ?? root;
-    if (token === '\n') line++;
-    else if (token === '{' || token === '[') {
-      const child = { line, children: new Map(), key: token === '[' ? 0 : '' };
-      parent.children.set(parent.key, child);
-      open.push(child);
-    } else if (token === '}' || token === ']') open.pop();
-    else if (token === ':') parent.key = lastText.slice(1, -1);
-    else if (token !== ',') lastText = token;
-    else if (typeof parent.key === 'number') parent.key++;
+function childrenOf(json: string, parent: Container): Map<PropertyKey, Container> {
+  const children = new Map<PropertyKey, Container>();
+  const isObject = json[parent.offset] === '{';
+  let { line } = parent;
+  let index = 0;
+  let name = '';
+  for (let at = parent.offset + 1, depth = 0; at < json.length && depth >= 0; at++) {
+    const character = json[at];
+    if (character === '\n') line++;
+    else if (character === '"') {
+      const end = endOfString(json, at);
+      if (depth === 0) name = json.slice(at + 1, end);
+      at = end;
+    } else if (character === '{' || character === '[') {
+      if (depth++ === 0) children.set(isObject ? name : index, { offset: at, line });
+    } else if (character === '}' || character === ']') depth--;
+    else if (character === ',' && depth === 0) index++;
   }
-  return root;
+  return children;
+}
+
+function endOfString(json: string, start: number): number {
+  let at = start + 1;
+  while (at < json.length && json[at] !== '"') at += json[at] === '\\' ? 2 : 1;
+  return at;
 }

@@ -14,6 +14,7 @@ const DESTROYED =
 
 /** Without an apostrophe in front, a spreadsheet or the reader would take such a label for something else. */
 function needsApostrophe(label: string): boolean {
+  if (/^'+\d*$/.test(label)) return true;
   const bare = label.replace(/^'+/, '');
   return (
     parseRange(bare) !== null || [FORMULA, NUMBER_FORMAT, DESTROYED, WITH_TOTAL].some((pattern) => pattern.test(bare))
@@ -23,6 +24,11 @@ function needsApostrophe(label: string): boolean {
 /** Any other apostrophe is part of the label, as in `'t Hoekje`. */
 export function isLiteralCell(cell: string): boolean {
   return cell.startsWith("'") && needsApostrophe(cell);
+}
+
+/** A list that has such a number is drawn in the order of its lines, even if that looks sorted by mistake. */
+export function isLiteralNumber(cell: string): boolean {
+  return /^'\d+$/.test(cell);
 }
 
 /** Undoes a number format, and refuses what a spreadsheet has destroyed. */

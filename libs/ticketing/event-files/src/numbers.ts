@@ -1,7 +1,7 @@
 /** Prices and coordinates, with a decimal point or a decimal comma. */
 import { decimalsOf, formatPrice, MAX_AMOUNT } from '@seatlog/booking';
 import { bareValue, InputError, invalidValue, quoted } from '@seatlog/runtime';
-import { MAX_COORDINATE } from './limits.ts';
+import { MAX_COORDINATE, MAX_RAW_LENGTH } from './limits.ts';
 
 export type DecimalMark = '.' | ',';
 
@@ -17,6 +17,7 @@ export function parseCurrency(text: string): string {
 
 /** Returns the minor units of a price such as `22.50`, `22,50 €` or `$1,200.00`. Without a currency, only its form is checked. */
 export function parsePrice(text: string, currency: string | null): number {
+  if (text.length > MAX_RAW_LENGTH) throw invalidValue(text, 'is not a price', 'write it like 22.50');
   const value = bareValue(text).replace(/([.,])[-–]+(?=\D*$)/, '$100');
   if (/^free$/i.test(value)) return 0;
   if (/^\D*[-−–(]/.test(value)) throw invalidValue(text, 'is negative or empty', 'write 0 for a free seat');

@@ -7,12 +7,15 @@ import type { DraftPlan } from './draft.ts';
 import type { EventSettings } from './event-schema.ts';
 import { readEventSettings } from './event-settings.ts';
 import { readInlineSections } from './inline-sections.ts';
-import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
+import { MAX_EVENT_FILE_BYTES, MAX_LINES, MAX_PLAN_BYTES } from './limits.ts';
 import { describeLogo } from './logo.ts';
 import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
 import { EventFileError, type FileProblem, Problems, type Source } from './problems.ts';
 import { readSeatList } from './seat-list.ts';
 import { parseVenueTime } from './times.ts';
+
+const LF = 0x0a;
+const CR = 0x0d;
 
 export interface InputFile {
   /** As messages show it. */
@@ -58,13 +61,19 @@ export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
 /** Decodes a file, and gives the errors of the shared readers the form of the others. */
 export function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
   try {
-    if (bytes.length <= maxBytes) return read(decodeText(bytes, name));
-    const predicate = `is larger than the limit of ${formatSize(maxBytes)}`;
+    if (bytes.length <= maxBytes && countLines(bytes) <= MAX_LINES) return read(decodeText(bytes, name));
+    const predicate = `is larger than the limit of ${bytes.length > maxBytes ? formatSize(maxBytes) : `${MAX_LINES} lines`}`;
     throw new FileContentError('FILE_TOO_LARGE', { source: name }, { predicate }, 'use a smaller file');
   } catch (error) {
     if (!(error instanceof FileContentError)) throw error;
     throw new EventFileError([{ file: name, line: error.line, message: `${error.reason}; ${error.hint}` }]);
   }
+}
+
+function countLines(bytes: Uint8Array): number {
+  let lines = 1;
+  for (let at = 0; at < bytes.length; at++) if (bytes[at] === LF || (bytes[at] === CR && bytes[at + 1] !== LF)) lines++;
+  return lines;
 }
 
 function readDetails(settings: EventSettings, source: Source, problems: Problems): EventDetails {

@@ -11,9 +11,6 @@ interface Pair {
   readonly y: number;
 }
 
-/** Finding the pairs takes quadratic time. */
-const MAX_COLUMNS = 200;
-
 /** Returns a pair only if it is the only one that places every seat. Otherwise, a warning says how to choose one. */
 export function findPositions(
   { cells }: CsvRow,
@@ -22,7 +19,7 @@ export function findPositions(
   header: Place,
   problems: Problems,
 ): Pair | null {
-  const headings = cells.slice(0, MAX_COLUMNS).map((cell, index) => (used.includes(index) ? '' : foldName(cell)));
+  const headings = cells.map((cell, index) => (used.includes(index) ? '' : foldName(cell.slice(0, 200))));
   const pairs = headings
     .map((heading, x) => ({ x, y: headings.findIndex((other) => partnersOf(heading).includes(other)) }))
     .filter(({ y }) => y >= 0);
@@ -51,9 +48,8 @@ function partnersOf(heading: string): string[] {
 
 /** Some programs write 0 for a seat that has no position. */
 function placesEverySeat(rows: readonly CsvRow[], { x, y }: Pair): boolean {
-  const points = rows.map(({ cells }) => [cells[x] ?? '', cells[y] ?? '']);
-  if (!points.every((point) => point.every(isCoordinate))) return false;
-  return new Set(points.map((point) => point.join(' '))).size > points.length / 2;
+  if (!rows.every(({ cells }) => isCoordinate(cells[x] ?? '') && isCoordinate(cells[y] ?? ''))) return false;
+  return new Set(rows.map(({ cells }) => `${cells[x]} ${cells[y]}`)).size > rows.length / 2;
 }
 
 /** The decimal mark does not matter yet, because it only decides which number it is. */

@@ -87,8 +87,8 @@ function problemAt(place: Place, message: string): FileProblem {
 
 /** Such as `"Stalls", "Circle"`. A long list is shortened. */
 export function listNames(names: Iterable<string>): string {
-  const all = [...names];
-  return [...all.slice(0, MAX_LISTED_NAMES).map(quoted), ...(all.length > MAX_LISTED_NAMES ? ['…'] : [])].join(', ');
+  const first = Iterator.from(names).take(MAX_LISTED_NAMES + 1);
+  return [...first.map((name, index) => (index < MAX_LISTED_NAMES ? quoted(name) : '…'))].join(', ');
 }
 
 /** Such as `sections[0].rows`. */

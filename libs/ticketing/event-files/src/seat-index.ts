@@ -1,8 +1,8 @@
 import { invalidValue, quoted } from '@seatlog/runtime';
 import { describeSeat } from '@seatlog/seating-plans';
 import type { DraftSeat } from './draft.ts';
-import { expandLabels } from './labels.ts';
-import { MAX_SEATS_PER_ROW } from './limits.ts';
+import { type LabelRun, labelsOf, parseLabelList } from './labels.ts';
+import { MAX_LABEL_LENGTH, MAX_SEATS_PER_ROW } from './limits.ts';
 import { lineOf, listNames, type Problems } from './problems.ts';
 
 type Row = Map<string, DraftSeat>;
@@ -12,6 +12,7 @@ type Section = Map<string, Row>;
 export class SeatIndex {
   readonly sections = new Map<string, Section>();
   readonly categories: ReadonlyMap<string, readonly DraftSeat[]>;
+  #knownNames: string | undefined;
 
   /** Reports seats that appear twice, and names that differ only in letter case. Warns of names that look alike. */
   constructor(seats: readonly DraftSeat[], problems: Problems) {
@@ -44,22 +45,29 @@ export class SeatIndex {
     return [...this.sections.values()].flatMap(seatsOf);
   }
 
-  /** Returns the seats of a category, `Stalls`, `Stalls/A-C` or `Stalls/A/1-4, 12a`. Throws if one does not exist. */
-  select(selector: string): readonly DraftSeat[] {
+  /**
+   * Returns the seats of a category, `Stalls`, `Stalls/A-C` or `Stalls/A/1-4, 12a`. Throws if one does not exist. `count`
+   * gets the number of seats before they are looked at, so that it can stop a selection by throwing.
+   */
+  select(selector: string, count: (seats: number) => void): readonly DraftSeat[] {
+    const counted = (seats: readonly DraftSeat[]): readonly DraftSeat[] => {
+      count(seats.length);
+      return seats;
+    };
     const category = this.categories.get(selector);
-    if (category !== undefined) return category;
+    if (category !== undefined) return counted(category);
     // Labels can contain slashes, so the longest known one wins.
     const [name, rest] = splitAfter(selector, this.sections);
     const section = this.sections.get(name);
     if (section === undefined) {
-      const known = listNames(new Set([...this.categories.keys(), ...this.sections.keys()]));
-      throw invalidValue(name, 'is neither a category nor a section', `the plan has ${known}`);
+      this.#knownNames ??= listNames(new Set([...this.categories.keys(), ...this.sections.keys()]));
+      throw invalidValue(name, 'is neither a category nor a section', `the plan has ${this.#knownNames}`);
     }
-    if (rest === null) return seatsOf(section);
+    if (rest === null) return counted(seatsOf(section));
     const [rowList, seatList] = section.size === 1 && section.has('') ? ['', rest] : splitAfter(rest, section);
-    return pick(rowList, section, `row of ${quoted(name)}`).flatMap((row) =>
-      seatList === null ? [...row.values()] : pick(seatList, row, `seat of ${quoted(`${name}/${rowList}`)}`),
-    );
+    const rows = picker(rowList, `row of ${quoted(name)}`, count)(section);
+    if (seatList === null) return rows.flatMap((row) => counted([...row.values()]));
+    return rows.flatMap(picker<DraftSeat>(seatList, `seat of ${quoted(`${name}/${rowList}`)}`, count));
   }
 }
 
@@ -68,20 +76,38 @@ function seatsOf(section: Section): DraftSeat[] {
 }
 
 function splitAfter(text: string, known: ReadonlyMap<string, unknown>): readonly [string, string | null] {
-  const parts = text.split('/');
-  const head = (count: number): string => parts.slice(0, count).join('/').trim();
-  const count = parts.findLastIndex((_, index) => known.has(head(index + 1))) + 1 || 1;
-  return [head(count), count === parts.length ? null : parts.slice(count).join('/').trim()];
+  if (known.has(text.trim()) || !text.includes('/')) return [text.trim(), null];
+  const first = text.indexOf('/');
+  let end = Math.max(first, text.lastIndexOf('/', MAX_LABEL_LENGTH + 1));
+  while (end > first && !known.has(text.slice(0, end).trim())) end = text.lastIndexOf('/', end - 1);
+  return [text.slice(0, end).trim(), text.slice(end + 1).trim()];
 }
 
-/** A range can have gaps, such as a missing row I, but its ends must exist. */
-function pick<Item>(list: string, items: ReadonlyMap<string, Item>, kind: string): Item[] {
-  return (items.has(list) ? [list] : list.split(/[,;]/)).flatMap((part) => {
-    const labels = items.has(part.trim()) ? [part.trim()] : expandLabels(part);
-    const missing = [labels[0] ?? '', labels.at(-1) ?? ''].find((label) => !items.has(label));
-    if (missing !== undefined) throw invalidValue(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);
-    return labels.flatMap((label) => items.get(label) ?? []);
-  });
+/** Returns a function that picks the listed items. A range can have gaps, such as a missing row I, but its ends must exist. */
+function picker<Item = Row>(
+  list: string,
+  kind: string,
+  count: (items: number) => void,
+): (items: ReadonlyMap<string, Item>) => Item[] {
+  const parts = list.split(/[,;]/).map((part) => part.trim());
+  const parsed = new Map<string, LabelRun[]>();
+  return (items) =>
+    (items.has(list) ? [list] : parts).flatMap((part) => {
+      const item = items.get(part);
+      if (item !== undefined) {
+        count(1);
+        return [item];
+      }
+      const runs = parsed.get(part) ?? parseLabelList(part);
+      parsed.set(part, runs);
+      return runs.flatMap((run) => {
+        const missing = [run.labelAt(0), run.labelAt(run.length - 1)].find((label) => !items.has(label));
+        if (missing !== undefined) throw invalidValue(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);
+        count(Math.min(run.length, items.size));
+        const labels = run.length > items.size ? items.keys().filter((label) => run.has(label)) : labelsOf([run]);
+        return [...labels].flatMap((label) => items.get(label) ?? []);
+      });
+    });
 }
 
 /** `Stalls.` or `Ｓｔａｌｌｓ` beside `Stalls` is probably a typing error, which would split a section or a category. */

@@ -1,6 +1,7 @@
 /** Turns a seat list with levels, or with three coordinates, into sections on one floor. */
 import { quoted } from '@seatlog/runtime';
 import type { DraftSeat } from './draft.ts';
+import { parseLabel } from './labels.ts';
 import { lineOf, listNames, type Problems } from './problems.ts';
 import { rangeOf, tierShifts } from './tiers.ts';
 
@@ -11,8 +12,7 @@ export interface ListedSeat {
   readonly level: string;
   /** Null unless every line has a third coordinate. */
   readonly z: number | null;
-  /** In the order of `LevelOptions.ignored`. */
-  readonly ignoredCells: readonly string[];
+  readonly cells: readonly string[];
 }
 
 export interface LevelOptions {
@@ -22,8 +22,8 @@ export interface LevelOptions {
   /** What the event file names is used as it is. */
   readonly isLevelNamed: boolean;
   readonly isYNamed: boolean;
-  /** Headings of the columns that are not used. */
-  readonly ignored: readonly string[];
+  /** The columns that are not used. */
+  readonly ignored: readonly { readonly heading: string; readonly column: number }[];
 }
 
 const keyOf = ({ seat }: ListedSeat): string => `${seat.sectionLabel}\n${seat.rowLabel}\n${seat.seatLabel}`;
@@ -46,7 +46,8 @@ function nameSections(listed: readonly ListedSeat[], options: LevelOptions, prob
     problems.warn(seat, `seats repeat on several levels, so the column ${quoted(levelHeading)} is part of the section`);
   }
   return listed.map((each) => {
-    const sectionLabel = [each.level, hasSections ? each.seat.sectionLabel : ''].join(' ').trim();
+    const joined = [each.level, hasSections ? each.seat.sectionLabel : ''].join(' ');
+    const sectionLabel = problems.attempt(each.seat, 'level and section', () => parseLabel(joined)) ?? '';
     return sectionLabel === '' ? each : { ...each, seat: { ...each.seat, sectionLabel } };
   });
 }
@@ -58,12 +59,12 @@ function refuseHiddenDifference(listed: readonly ListedSeat[], { ignored }: Leve
   const seat = repeated[0]?.[1]?.seat;
   if (seat === undefined) return;
   const countValues = (seats: readonly ListedSeat[], column: number): number =>
-    new Set(seats.map(({ ignoredCells }) => ignoredCells[column])).size;
+    new Set(seats.map(({ cells }) => cells[column] ?? '')).size;
   const [best] = ignored
-    .map((heading, column) => ({ heading, column, values: countValues(listed, column) }))
+    .filter(({ column }) => repeated.every((same) => countValues(same, column) === same.length))
+    .map(({ heading, column }) => ({ heading, column, values: countValues(listed, column) }))
     // A column with the ids of the seats also tells them apart.
     .filter(({ values }) => values <= repeated.length || values <= listed.length / 2)
-    .filter(({ column }) => repeated.every((same) => countValues(same, column) === same.length))
     .sort((a, b) => a.values - b.values);
   if (best === undefined) return;
   throw problems.fatal(

@@ -43,6 +43,11 @@ describe('a seat list', () => {
     expect(parse(csv, 'prices: { Hall: 5 }').hall.seats.map(({ seatLabel }) => seatLabel)).toEqual(labels);
   });
 
+  it('warns of a line that has no number among numbered seats', () => {
+    const { warnings } = parse('seat\n1\n2\nn/a', 'prices: { Hall: 5 }');
+    expect(warnings).toMatchObject([{ line: 4, message: expect.stringContaining('this one is "n/a"') }]);
+  });
+
   it('can have other headings, and reports the columns that it does not use', () => {
     const { hall, warnings } = parse(
       'Tier,Line,Chair,Note\nPit,1,2,old',

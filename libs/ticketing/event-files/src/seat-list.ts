@@ -8,6 +8,7 @@ import type { CsvRow } from './split-csv.ts';
 import type { DraftSeat } from './draft.ts';
 import {
   isLiteralCell,
+  isLiteralNumber,
   ONLY_TOTAL,
   parseLabelCell,
   singleLabelParser,
@@ -19,7 +20,7 @@ import { MAX_SEATS_PER_EVENT } from './limits.ts';
 import { type DecimalMark, decimalMarkOf, parseCoordinate, parsePrice } from './numbers.ts';
 import { listNames, Problems, type Source } from './problems.ts';
 import { flattenLevels, type ListedSeat } from './seat-levels.ts';
-import { orderSeats } from './seat-order.ts';
+import { orderSeats, wouldBeSorted } from './seat-order.ts';
 import { findPositions } from './position-columns.ts';
 
 const WRITTEN_COLUMNS = ['section', 'row', 'seat', 'category', 'price', 'x', 'y', 'flags'] as const;
@@ -85,9 +86,9 @@ export function readSeatList(text: string, file: string, options: SeatListOption
   if (heights === null) indexes.delete('z');
   const used = new Set(indexes.values());
   const ignored = table.header.cells.flatMap((cell, index) =>
-    cell === '' || used.has(index) ? [] : [{ cell, index }],
+    cell === '' || used.has(index) ? [] : [{ heading: cell, column: index }],
   );
-  const headings = ignored.map(({ cell }) => cell);
+  const headings = ignored.map(({ heading }) => heading);
   if (headings.length > 0) problems.warn(header, `ignoring the columns ${listNames(headings)}`);
   const parseRow = singleLabelParser(rows.map((row) => cellOf(row, 'row')));
   const parseSeat = singleLabelParser(rows.map((row) => cellOf(row, 'seat')));
@@ -113,9 +114,9 @@ export function readSeatList(text: string, file: string, options: SeatListOption
     const read = <Value>(column: Column, parse: (cell: string) => Value): Value | undefined =>
       cellOf(row, column) === '' ? undefined : problems.attempt(place, column, () => parse(cellOf(row, column)));
     const seat = { ...place, ...readSeat(read, { currency: options.currency, mark, parseRow, parseSeat }) };
-    const ignoredCells = ignored.map(({ index }) => row.cells[index] ?? '');
-    return [{ seat, level: read('level', parseLabelCell) ?? '', z: heights?.[position] ?? null, ignoredCells }];
+    return [{ seat, level: read('level', parseLabelCell) ?? '', z: heights?.[position] ?? null, cells: row.cells }];
   });
+  warnOfStrayLine(listed, problems);
   const seats = flattenLevels(
     listed,
     {
@@ -123,11 +124,20 @@ export function readSeatList(text: string, file: string, options: SeatListOption
       levelHeading: table.header.cells[indexes.get('level') ?? -1],
       isLevelNamed: Boolean(options.columns.level),
       isYNamed: Boolean(options.columns.y),
-      ignored: headings,
+      ignored,
     },
     problems,
   );
-  return hasPositions ? seats : orderSeats(seats, problems);
+  const isOrderMeant = rows.some((row) => isLiteralNumber(cellOf(row, 'row')) || isLiteralNumber(cellOf(row, 'seat')));
+  return hasPositions || isOrderMeant ? seats : orderSeats(seats, problems);
+}
+
+/** In a list with few columns, a note or a placeholder such as `n/a` has all that a seat needs. */
+function warnOfStrayLine(listed: readonly ListedSeat[], problems: Problems): void {
+  const unnumbered = listed.filter(({ seat }) => !/\d/.test(seat.seatLabel));
+  const seat = unnumbered[0]?.seat;
+  if (seat === undefined || 2 * unnumbered.length >= listed.length) return;
+  problems.warn(seat, `most seats have numbers, but this one is ${quoted(seat.seatLabel)}; remove the line if it is no seat`);
 }
 
 type CellOf = (row: CsvRow, column: Column) => string;
@@ -255,8 +265,16 @@ function readHeader(
 
 /** Starts with a byte order mark, because Excel reads UTF-8 only with one. */
 export function writeSeatList(seats: readonly HallSeat[], currency: string): string {
+  const keepsOrder = seats[0]?.position === null && wouldBeSorted(seats);
+  const writeNumber = (label: string): string =>
+    keepsOrder && /^\d+$/.test(label) ? `'${label}` : writeLabelCell(label);
+  const inRows = new Set(seats.filter(({ rowLabel }) => rowLabel !== '').map(({ sectionLabel }) => sectionLabel));
   const rows = seats.map((seat) => [
-    ...[seat.sectionLabel, seat.rowLabel, seat.seatLabel, seat.category].map(writeLabelCell),
+    writeLabelCell(seat.sectionLabel),
+    // Among rows, an empty cell would be a mistake.
+    seat.rowLabel === '' && inRows.has(seat.sectionLabel) ? "'" : writeNumber(seat.rowLabel),
+    writeNumber(seat.seatLabel),
+    writeLabelCell(seat.category),
     // A blocked seat without a price is stored with 0, and must not be free once it is opened.
     seat.blocked && seat.price === 0 ? '' : formatPrice(seat.price, currency),
     seat.position?.x,

@@ -38,6 +38,17 @@ export function orderSeats(seats: readonly DraftSeat[], problems: Problems): Dra
   });
 }
 
+/** Returns whether `orderSeats` would change a list whose rows are not torn apart. */
+export function wouldBeSorted(seats: readonly Pick<DraftSeat, 'sectionLabel' | 'rowLabel' | 'seatLabel'>[]): boolean {
+  const isSorted = (labels: readonly string[], kindOf: (label: string) => string): boolean =>
+    areNumbersSortedAsText(labels) && !runInOneDirection(labels, kindOf);
+  return [...Map.groupBy(seats, ({ sectionLabel }) => sectionLabel).values()].some((section) => {
+    const rows = Map.groupBy(section, ({ rowLabel }) => rowLabel);
+    const numbers = [...rows.values()].map((row) => row.map(({ seatLabel }) => seatLabel));
+    return isSorted([...rows.keys()], kindOfRow) || numbers.some((row) => isSorted(row, kindOfSeat));
+  });
+}
+
 function warn([first]: readonly DraftSeat[], message: string, problems: Problems): void {
   if (first !== undefined) problems.warn(first, `${message}; ${REMEDY}`);
 }
