@@ -60,7 +60,7 @@ export class Bundler {
     };
     await build({
       ...programOptions,
-      input: { main: `./apps/${program}/src/main.ts`, ...(program === 'broker' && THREADS) },
+      input: { main: `./apps/${program}/src/main.ts`, ...THREADS[program] },
       plugins: [keepLocations(dir), linkPackages(this.#packages), listSources],
       // A debugger can stop only at code that is there.
       treeshake: false,

@@ -6,8 +6,11 @@ import type { InputOptions, Plugin } from 'rolldown';
 import manifest from '../../package.json' with { type: 'json' };
 import { root } from '../steps.ts';
 
-/** The broker finds its thread beside its own file. */
-export const THREADS = { 'cleaner-worker': 'libs/broker/server/src/cleaner/cleaner-worker.ts' };
+/** By program. Each finds its threads beside its own file. */
+export const THREADS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  broker: { 'cleaner-worker': 'libs/broker/server/src/cleaner/cleaner-worker.ts' },
+  console: { 'upload-worker': 'apps/console/src/events/upload-worker.ts' },
+};
 /** NestJS imports these on demand, for features that Seatlog does not use. */
 const UNUSED =
   /^(class-(transformer|validator)|@nestjs\/(microservices|websockets|platform-express)|@fastify\/(view|multipart))\b/;

@@ -34,7 +34,10 @@ function licenseOf(folder: string): string {
 const programs = [...shopServices.map(({ name }) => name), ...PROGRAMS];
 await build({
   ...programOptions,
-  input: { ...Object.fromEntries(programs.map((name) => [name, unbundledFile(name)])), ...THREADS },
+  input: {
+    ...Object.fromEntries(programs.map((name) => [name, unbundledFile(name)])),
+    ...Object.assign({}, ...Object.values(THREADS)),
+  },
   plugins: [keepLocations(FOLDER), copySwaggerUi, collectLicenses],
   // NestJS and the error classes use the names of classes.
   output: { dir: FOLDER, cleanDir: true, keepNames: true, comments: { jsdoc: false } },

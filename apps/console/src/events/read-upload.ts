@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { BadRequestException } from '@nestjs/common';
 import {
   checkPlan,
   EventFileError,
@@ -17,7 +16,7 @@ export interface ReadUpload extends Pick<EventPreview, 'eventFile' | 'problems' 
   readonly event: ParsedEvent | null;
 }
 
-/** Reads only the uploaded files, never those of the console's machine. */
+/** Reads only the uploaded files, never those of the console's machine. Throws an `InputError` if it has no text to show. */
 export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
   const inputs = files.map(({ name, base64 }) => ({ name, bytes: Buffer.from(base64, 'base64') }));
   const own = findEventFile(inputs);
@@ -56,12 +55,13 @@ export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
 
 function findEventFile(files: readonly InputFile[]): { name: string; text: string } | null {
   const [file, ...others] = files.filter(isEventFile);
-  if (others.length > 0) throw new BadRequestException('Choose only one event file, with its plan and its logo.');
-  try {
-    return file === undefined ? null : { name: file.name, text: decodeText(file.bytes, file.name) };
-  } catch (error) {
-    throw error instanceof InputError ? new BadRequestException(`${error.message}.`) : error;
-  }
+  if (others.length > 0)
+    throw new InputError(
+      'INVALID_VALUE',
+      'The upload has several event files',
+      'choose one, with its plan and its logo',
+    );
+  return file === undefined ? null : { name: file.name, text: decodeText(file.bytes, file.name) };
 }
 
 /** Has a random end, because many events use the same plan, and a known id would change the event that has it. */
