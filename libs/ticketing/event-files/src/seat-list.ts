@@ -137,7 +137,10 @@ function warnOfStrayLine(listed: readonly ListedSeat[], problems: Problems): voi
   const unnumbered = listed.filter(({ seat }) => !/\d/.test(seat.seatLabel));
   const seat = unnumbered[0]?.seat;
   if (seat === undefined || 2 * unnumbered.length >= listed.length) return;
-  problems.warn(seat, `most seats have numbers, but this one is ${quoted(seat.seatLabel)}; remove the line if it is no seat`);
+  problems.warn(
+    seat,
+    `most seats have numbers, but this one is ${quoted(seat.seatLabel)}; remove the line if it is no seat`,
+  );
 }
 
 type CellOf = (row: CsvRow, column: Column) => string;
