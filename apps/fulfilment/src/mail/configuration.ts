@@ -6,6 +6,13 @@ import { z } from 'zod';
 const isSender = (text: string): boolean =>
   addressparser(text).length === 1 && addressparser(text)[0]?.address?.includes('@') === true;
 
+/** Without one of these, no contact is stored and no mail is sent. */
+const NEEDED = ['REDIS_URL', 'TOKEN_SECRET', 'SHOP_URL'] as const;
+
+export function missingForMail(configuration: MailConfiguration): string[] {
+  return configuration.SEND_MAIL ? NEEDED.filter((name) => configuration[name] === undefined) : [];
+}
+
 /** Optional, because a deployment without them still pays refunds. */
 export const mailFields = {
   SEND_MAIL: field.boolean
@@ -45,7 +52,9 @@ export const mailFields = {
     ),
   PUBLIC_SHOP: field.boolean
     .default(false)
-    .describe('Refuses to start without limits on mails, and lets mails wait until SMTP_URL is set.'),
+    .describe(
+      'Refuses to start without limits on mails or the variables that SEND_MAIL needs, and lets mails wait until SMTP_URL is set.',
+    ),
 };
 
 export const mailSchema = z
@@ -53,6 +62,12 @@ export const mailSchema = z
   .refine(({ SMTP_URL, MAIL_FROM }) => SMTP_URL === undefined || MAIL_FROM !== undefined, {
     path: ['MAIL_FROM'],
     error: 'is required with SMTP_URL',
+  })
+  .superRefine((configuration, context) => {
+    const message =
+      "is required in a public shop, unless SEND_MAIL is false, because the buyers' addresses would expire";
+    for (const name of configuration.PUBLIC_SHOP ? missingForMail(configuration) : [])
+      context.addIssue({ code: 'custom', path: [name], message });
   });
 
-export type MailConfiguration = z.infer<typeof mailSchema>;
+export type MailConfiguration = z.infer<z.ZodObject<typeof mailFields>>;

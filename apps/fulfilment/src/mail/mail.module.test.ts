@@ -19,6 +19,13 @@ it.each([
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual(warnings);
 });
 
+it.each(Object.keys(complete))('E14: a public shop that sends mail does not start without %s', (name) => {
+  const variables = { ...complete, PUBLIC_SHOP: 'true' };
+  expect(mailSchema.safeParse(variables).success).toBe(true);
+  expect(mailSchema.safeParse({ ...variables, [name]: undefined }).error?.issues).toMatchObject([{ path: [name] }]);
+  expect(mailSchema.safeParse({ ...variables, [name]: undefined, SEND_MAIL: 'false' }).success).toBe(true);
+});
+
 it.each([undefined, 'Blue Room', 'a@example.org, b@example.org', 'Club: a@example.org;'])(
   'refuses a mail server with the sender %s',
   (MAIL_FROM) => {

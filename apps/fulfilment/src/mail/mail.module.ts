@@ -2,7 +2,7 @@ import { type DynamicModule, Inject, Module, Optional } from '@nestjs/common';
 import { SecretWatch } from '@seatlog/booking-database/nest';
 import { HealthRegistry, type Logger, readConfigurationOrExit } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
-import { mailSchema } from './configuration.ts';
+import { mailSchema, missingForMail } from './configuration.ts';
 import { LinkRequestsService } from './link-requests.service.ts';
 import { MailDeliveryService } from './mail-delivery.service.ts';
 import { MailMetrics } from './mail-metrics.ts';
@@ -26,11 +26,10 @@ export class MailModule {
 
   /** Reads the environment itself, because a consumer joins its group as soon as it is a provider. */
   static fromEnvironment(): DynamicModule {
-    const { SEND_MAIL, REDIS_URL, TOKEN_SECRET, SHOP_URL } = readConfigurationOrExit('fulfilment', mailSchema);
-    const needed = SEND_MAIL ? Object.entries({ REDIS_URL, TOKEN_SECRET, SHOP_URL }) : [];
-    const missing = needed.filter(([, value]) => value === undefined).map(([name]) => name);
+    const configuration = readConfigurationOrExit('fulfilment', mailSchema);
+    const missing = missingForMail(configuration);
     const services =
-      SEND_MAIL && missing.length === 0
+      configuration.SEND_MAIL && missing.length === 0
         ? [MailService, MailDeliveryService, LinkRequestsService, MailMetrics, MailRedis, SecretWatch]
         : [];
     return { module: MailModule, providers: [{ provide: MISSING, useValue: missing }, ...services] };
