@@ -22,8 +22,9 @@ const redis = new Redis(REDIS_URL);
 const ports = { locks: new SeatLocks(redis), provider: new Provider(), producer: kafka.producer() };
 
 await database.query(readFileSync(new URL('schema.sql', import.meta.url), 'utf8'));
+// The log has the only copy of an unread order, so its records never expire.
 await kafka.admin().createTopics(
-  [orders, paymentCommands].map(({ name }) => ({ name, partitions: 3 })),
+  [orders, paymentCommands].map(({ name }) => ({ name, partitions: 3, configs: { 'retention.ms': '-1' } })),
   { ifNotExists: true },
 );
 

@@ -12,8 +12,8 @@ await migrate();
 
 const kafka = createClient(client);
 const admin = kafka.admin();
-// The topics get the cluster's default number of replicas.
-const topics = topicNames.map((name) => ({ name, partitions: PARTITIONS }));
+// The topics get the cluster's default number of replicas. The log has the only copy of an unread order, so none expires.
+const topics = topicNames.map((name) => ({ name, partitions: PARTITIONS, configs: { 'retention.ms': '-1' } }));
 await admin.createTopics(topics, { ifNotExists: true });
 for (const { name, partitionCount } of await admin.listTopics()) {
   if (!topicNames.includes(name) || partitionCount === PARTITIONS) continue;
