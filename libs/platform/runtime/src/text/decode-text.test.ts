@@ -50,7 +50,7 @@ describe('a JSON file', () => {
   });
 
   it('has the place of an error in its message', () => {
-    expect(() => parseJson('{\n"a": 1,\n}', 'f')).toThrow(/^f: Expected double-quoted property name.*line 3/);
+    expect(() => parseJson('{\n"a": 1,\n}', 'f')).toThrow('f, line 3: Expected double-quoted property name');
   });
 });
 

@@ -7,7 +7,10 @@ export function parseJson(text: string, source: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
+    const message = errorMessage(error);
+    // Only some of its messages have a position.
+    const line = Number(/\(line (\d+) column \d+\)$/.exec(message)?.[1]) || null;
     const hint = 'JSON needs straight double quotes and decimal points, and has no comments or trailing commas';
-    throw new FileContentError('INVALID_LINE', { source }, { clause: terminalText(errorMessage(error)) }, hint);
+    throw new FileContentError('INVALID_LINE', { source, line }, { clause: terminalText(message) }, hint);
   }
 }
