@@ -6,8 +6,7 @@
  * (`host:port`) must create topics automatically, and only the produce shapes run. All clients use acks=1.
  * `seatlog-idempotent` is this client with its defaults (acks=all, idempotent). Prints a table and a JSON line.
  *
- * Sequential sends are limited by the round trip between two processes, and large batches by copying in the kernel. To
- * compare two commits, run `seatlog lab run --level bench --script 'sdk 3 1'` on each, and then `seatlog lab compare`.
+ * Sequential sends are limited by the round trip between two processes, and large batches by copying in the kernel.
  */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -1,13 +1,5 @@
 /** The lab, for the command line, the demo and the benchmarks. */
 export { commandLine } from './engine/plan/command-line.ts';
-export { calibrate } from './capacity-planner/calibrate.ts';
-export { type Calibration, capacityOf, type Role, roles } from './capacity-planner/calibration.ts';
-export { readCalibration, writeCalibration } from './capacity-planner/calibration-file.ts';
-export { type Check, checkForecast, labSale, TOLERANCE } from './capacity-planner/check-forecast.ts';
-export type { Forecast } from './capacity-planner/forecast.ts';
-export { labSales, type MeasureSale, planSale } from './capacity-planner/measure-sale.ts';
-export { type CapacityPlan, planCapacity } from './capacity-planner/plan-capacity.ts';
-export type { Sale } from './capacity-planner/sale.ts';
 export { Drill, type DrillContext, type DrillReport, type DrillSettings } from './levels/drill/drill.ts';
 export { drillLevel, drillSettings } from './levels/drill/drill-level.ts';
 export { fingerprint } from './engine/machine/fingerprint.ts';
@@ -26,20 +18,19 @@ export { formatNumber, formatPercent, plural, simulatedIn } from './report/label
 export { compareRuns, terminalComparison } from './report/compare-runs.ts';
 export { keptFiles, pageWithFigures } from './report/kept-run.ts';
 export { renderComparison, reportFormats, writeReports } from './report/render-report.ts';
-export { describeMachine, headline } from './report/sentences.ts';
+export { describeMachine } from './report/sentences.ts';
 export { terminalReport } from './report/text-reports.ts';
 export { saleFaultNames } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { Attempt } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
-export { ExitCode, exitCodeOf } from './engine/runner/exit-code.ts';
+export { ExitCode } from './engine/runner/exit-code.ts';
 export { maxOpenFiles } from './engine/machine/network-limits.ts';
-export { checkMachineIsFree } from './engine/runner/machine-lock.ts';
+export { lockMachine } from './engine/runner/machine-lock.ts';
 export { levelOf, mergeShards, planRun, runLab, thresholdNames } from './lab.ts';
 export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
-export { type RunSummary, summarizeRun } from './engine/statistics/summarize-run.ts';
-export { serveLab } from './server/serve-lab.ts';
+export { summarizeRun } from './engine/statistics/summarize-run.ts';
 export { markdownTable, markdownText } from './report/tables.ts';
 export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
 export {
@@ -57,16 +48,19 @@ export {
   STALL_THRESHOLD,
   type Threshold,
 } from './engine/plan/load-plan.ts';
-export { judgeThresholds, limitOf, loadReaders, mainAttempt } from './engine/statistics/load-figures.ts';
+export { loadReaders } from './engine/statistics/load-figures.ts';
 export { isMeantToSellOut } from './levels/sale/buyers/profiles.ts';
-export { compareLoads, terminalLoadComparison } from './report/compare-loads.ts';
+export { compareLoads, terminalLoadComparison } from './report/load/gate.ts';
+export { buyersText } from './report/load/conditions.ts';
+export { type LoadResult, loadResultOf } from './report/load/result.ts';
+export { LOAD_FIGURES } from './report/load/test-result.ts';
+export { terminalLoadReport } from './report/load/text.ts';
 export type { ShopAccess } from './levels/sale/trials/target-trial.ts';
-export { answerOutput } from './report/list-answer.ts';
-export { junitReport } from './report/junit-report.ts';
+export { junitReport, resultJson } from './report/load/data.ts';
 export { priceOfAcksAll } from './engine/statistics/acks-theory.ts';
 export { faultFamilies, FaultTarget, NamedFaults, namedFaultTraits } from './levels/faults/index.ts';
 export { experiments, type Finding, isExperimentName, type Replay } from './levels/scenarios/index.ts';
-export type { AcceptedOrder, LoadResult } from './levels/sale/buyers/generator.ts';
+export type { AcceptedOrder, LoadResult as GeneratorResult } from './levels/sale/buyers/generator.ts';
 export { startGenerator } from './levels/sale/buyers/start-generator.ts';
 export type { TallySecond } from './levels/sale/buyers/tally.ts';
 export { createQuietClient } from './levels/faults/quiet-client.ts';

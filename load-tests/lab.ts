@@ -12,14 +12,12 @@ import { executeRun, type RunOptions } from './engine/runner/run-lab.ts';
 import type { Level } from './engine/runner/subject.ts';
 import { figureNames } from './engine/statistics/attempt-figures.ts';
 import { verdictNames } from './engine/verdict.ts';
-import { benchLevel } from './levels/bench/bench-level.ts';
 import { brokerLevel } from './levels/broker/broker-level.ts';
 import { derivedLevel } from './levels/derived-topics/derived-level.ts';
 import { drillLevel } from './levels/drill/drill-level.ts';
 import { replayLevel } from './levels/scenarios/replay-level.ts';
 import { ticketingLevel } from './levels/sale/ticketing-level.ts';
 import { storageLevel } from './levels/storage/storage-level.ts';
-import { answerSoFar } from './report/list-answer.ts';
 import { writeReports } from './report/render-report.ts';
 
 const SEED_RANGE = 1_000_000;
@@ -31,7 +29,6 @@ const levels: Readonly<Record<LevelName, Level>> = {
   replay: replayLevel,
   storage: storageLevel,
   derived: derivedLevel,
-  bench: benchLevel,
 };
 
 export function levelOf(name: LevelName): Level {
@@ -39,8 +36,7 @@ export function levelOf(name: LevelName): Level {
 }
 
 /** Without a `level`, the run measures the level that its plan names. */
-export type LabOptions = Omit<RunOptions, 'level' | 'writeReports' | 'answerSoFar'> &
-  Partial<Pick<RunOptions, 'level'>>;
+export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pick<RunOptions, 'level'>>;
 
 /** Returns the exit code. */
 export function runLab(folder: RunFolder, options: LabOptions): Promise<number> {
@@ -48,7 +44,6 @@ export function runLab(folder: RunFolder, options: LabOptions): Promise<number> 
     ...options,
     level: options.level ?? levelOf(folder.read().plan.level),
     writeReports,
-    answerSoFar,
   });
 }
 

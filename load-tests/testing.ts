@@ -3,7 +3,6 @@ export { steadyNow } from './engine/generator/steady-clock.ts';
 export { runWithAllCharts } from './engine/testing/synthetic-run.ts';
 export { halveLog } from './levels/faults/index.ts';
 export { Generator } from './levels/sale/buyers/generator.ts';
-export { silentBrokers } from './levels/sale/causes/members.ts';
 export { BrokerObserver } from './levels/sale/observers/broker-observer.ts';
 export { readEndOffsets, readToEnd } from './levels/checks/read-to-end.ts';
 export {

@@ -1,5 +1,5 @@
 /** The commands behind the published figures, and the numbers that are taken from their reports. */
-import type { Attempt } from '@seatlog/load-tests';
+import type { LoadResult } from '@seatlog/load-tests';
 import type { FollowersReport } from '../followers.ts';
 import type { KafkaRow } from '../kafka.ts';
 import type { CrowdsReport } from '../sale/crowds.ts';
@@ -33,8 +33,6 @@ interface Measurement {
   /** Yields each run as soon as it has ended. Throws if an audit finds anything. */
   readonly run: (count: number) => Iterable<Run>;
 }
-
-type LoadReport = Pick<Attempt, 'counts' | 'figures' | 'check'> & { readonly ok: boolean };
 
 const SMALL_SALE = { fans: 50, seats: 50 };
 const CROWD_SECONDS = 10;
@@ -128,10 +126,10 @@ function fanOptions(fans: number, { isSmall, mix }: Options): string {
 }
 
 function rehearse(command: string, seats: number): Run {
-  const { counts, figures, check, ok } = reportOf(command) as LoadReport;
+  const { figures, check, ok } = reportOf(`${command} --json`) as LoadResult;
   if (check !== 'full') throw new Error('The stores were not audited');
   if (figures['allTakenMs'] === undefined) throw new Error('The fans did not take every seat');
-  return { ...figures, fans: counts.offered, seats, missedThreshold: Number(!ok) };
+  return { ...figures, fans: figures['buyers'], seats, missedThreshold: Number(!ok) };
 }
 
 function* repeat(count: number, measure: (number: number) => Run): Iterable<Run> {

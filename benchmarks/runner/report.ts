@@ -31,6 +31,6 @@ export function printReport(text: string, report: object): void {
 /** Shows the text of another program's report, and returns the JSON of its last line. */
 export function showReport(output: string): unknown {
   const lines = output.trimEnd().split('\n');
-  console.error(lines.slice(0, -1).join('\n'));
+  console.error(lines.filter((line) => !line.startsWith('{')).join('\n'));
   return JSON.parse(lines.at(-1) ?? '');
 }

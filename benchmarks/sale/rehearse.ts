@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { type Attempt, ExitCode } from '@seatlog/load-tests';
+import { ExitCode, type LoadResult } from '@seatlog/load-tests';
 import { repositoryRoot } from '@seatlog/local-stack';
 import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack';
 import { showReport } from '../runner/report.ts';
@@ -27,9 +27,9 @@ export async function rehearse(
   endpoints: StackEndpoints,
   options: string,
   checkout = repositoryRoot,
-): Promise<Attempt['figures']> {
+): Promise<LoadResult['figures']> {
   using results = temporaryFolder('rehearsal');
-  const target = ['--target', endpoints.bookingApiUrl, '--check', 'full', '--results', results.path];
+  const target = ['--target', endpoints.bookingApiUrl, '--check', 'full', '--results', results.path, '--json'];
   const load = spawn(process.execPath, ['apps/cli/src/main.ts', 'load', ...target, ...options.split(' ')], {
     cwd: checkout,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -44,5 +44,5 @@ export async function rehearse(
   });
   const [output, [code]] = await Promise.all([text(load.stdout), once(load, 'exit')]);
   if (code !== 0 && code !== ExitCode.THRESHOLD) throw new Error(`seatlog load has exited with ${code}:\n${output}`);
-  return (showReport(output) as Attempt).figures;
+  return (showReport(output) as LoadResult).figures;
 }

@@ -4,7 +4,7 @@ import { Journal } from '@seatlog/audit';
 import {
   createVenue,
   defaultSettings,
-  type LoadResult,
+  type GeneratorResult,
   placeOpeningOrder,
   type Settings,
   startGenerator,
@@ -44,7 +44,7 @@ export interface Sale extends AsyncDisposable {
   /** `rows` is a table of the database, with or without a WHERE clause. */
   readonly count: (rows: string) => Promise<number>;
   restart(processes: readonly string[]): Promise<void>;
-  offer(rate: number, seconds: number): Promise<LoadResult & { readonly series: readonly TallySecond[] }>;
+  offer(rate: number, seconds: number): Promise<GeneratorResult & { readonly series: readonly TallySecond[] }>;
 }
 
 /** Starts the shop alone, without a generator. It stops when `resources` is disposed. */

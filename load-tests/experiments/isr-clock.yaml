@@ -1,10 +1,10 @@
 # The leader checks its ISR at intervals of half of `replica.lag.time.max.ms`, so the wait is one to one and a half
-# times that limit. The limit is 2 s at pace 0.4, and 5 s at pace 1. Without new records, a paused follower stays in the
+# times that limit. The limit is 2 s with factor 0.4, and 5 s with 1. Without new records, a paused follower stays in the
 # ISR.
 question: How long does acks=all wait for a follower that has stopped?
 level: replay
 replay: stopped-follower
 # replica.lag.time.max.ms of 2 and 5 s
-pace: [0.4, 1]
+time-factor: [0.4, 1]
 repeats: 20
 figures: [isrShrinkMs]

@@ -1,5 +1,5 @@
 # The latency of a provider makes buyers wait, but costs no order. Its rate limit does cost orders, because each order
-# takes two requests. These buyers neither retry nor queue. With `--profile crowd`, the waiting room admits them at the
+# takes two requests. These buyers neither retry nor queue. With `--profile queue`, the waiting room admits them at the
 # pace of the provider instead.
 question: What does a slow payment provider do to a sale?
 level: ticketing

@@ -117,7 +117,6 @@ function compareFigures(name: string, before: Figure, after: Figure, noise: numb
     values.length > 0 ? values : Array.from({ length: repeats }, () => median);
   // The lab also asks about differences that no buyer would feel, so only the noise between its twins is tolerated.
   const difference = differenceOf(name, samplesOf(before), samplesOf(after), {
-    samples: 'repeats',
     questions,
     tolerance: noise,
     min: 0,

@@ -17,6 +17,7 @@ import { cpuByProcess } from './tables.ts';
 const MAX_PANELS = 6;
 export const MAX_POINTS = 120;
 const MAX_PARTITION_BARS = 48;
+const TIMELINE_SERIES = ['offered', 'acknowledged', 'delivered', 'consumer lag'];
 
 /** Returns at most `count` items at equal distances, including the first and the last. */
 function spread<T>(items: readonly T[], count: number): readonly T[] {
@@ -72,7 +73,7 @@ export function timelines(summary: RunSummary): Content {
     : 'While the system keeps up and refuses nothing, the rates are on top of each other and the lag stays near 0.';
   return section(
     { title: 'Second by second', guide: guide + selection(shown.length, all.length), isWide: shown.length > 1 },
-    legend(['offered', 'acknowledged', 'delivered', 'consumer lag']),
+    legend(TIMELINE_SERIES),
     panels(charts),
     foldedTable('Table of the seconds', [
       ['cell', 'second', 'offered', 'acknowledged', 'delivered', 'lag', 'ISR'],
@@ -109,11 +110,15 @@ function timeline(label: string, { fault }: Attempt, series: readonly SeriesPoin
       Plot.text(isrChanges, { x, text: 'isr', frameAnchor: 'bottom', dy: 35 }),
     );
   }
-  return plot(label, {
-    x: { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (second: number) => `${second} s`, label: null },
-    y: { zero: true, label: 'per second' },
-    marks,
-  });
+  return plot(
+    label,
+    {
+      x: { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (second: number) => `${second} s`, label: null },
+      y: { zero: true, label: 'per second' },
+      marks,
+    },
+    TIMELINE_SERIES,
+  );
 }
 
 const QUANTILES: readonly (readonly [Quantile, string])[] = [
@@ -144,13 +149,17 @@ export function latencyByQuantile(summary: RunSummary): Content {
     'ms',
   );
   const charts = shown.map(({ cell, series }) => {
-    const chart = plot(`Latency of ${cell.cell}`, {
-      height: 180,
-      marginBottom: 24,
-      x: { type: 'point', domain: labels },
-      y,
-      marks: lines(series),
-    });
+    const chart = plot(
+      `Latency of ${cellLabel(summary.plan, cell)}`,
+      {
+        height: 180,
+        marginBottom: 24,
+        x: { type: 'point', domain: labels },
+        y,
+        marks: lines(series),
+      },
+      origins,
+    );
     return [caption(summary, cell), chart] as const;
   });
   const rows = all.flatMap(({ cell, series }) =>
@@ -178,6 +187,7 @@ export function capacitySteps(summary: RunSummary): Content {
       .map(({ ackedPerSecond, p99Ms }) => [ackedPerSecond, p99Ms] as const),
   );
   if (timedAttempts.length === 0 || series.flat().length === 0) return null;
+  const names = shown.map(({ cell }) => cell.replaceAll(',', ' '));
   const title = 'Latency as the rate increases';
   const guide = `Each line ends at the highest rate that its cell kept up with.${selection(shown.length, capacities.length)}`;
   const rows = capacities.flatMap(({ cell, steps }) =>
@@ -190,12 +200,16 @@ export function capacitySteps(summary: RunSummary): Content {
   );
   return section(
     { title, guide, isWorthless: isTooNoisy(summary) },
-    legend(shown.map(({ cell }) => cell.replaceAll(',', ' '))),
-    plot(title, {
-      x: { zero: true, ticks: 5, tickFormat: formatTick, label: 'acknowledged per second' },
-      y: logScale(series, 'p99 in ms'),
-      marks: lines(series),
-    }),
+    legend(names),
+    plot(
+      title,
+      {
+        x: { zero: true, ticks: 5, tickFormat: formatTick, label: 'acknowledged per second' },
+        y: logScale(series, 'p99 in ms'),
+        marks: lines(series),
+      },
+      names,
+    ),
     foldedTable('Table of the steps', [['cell', 'offered/s', 'acknowledged/s', 'p99 in ms'], ...rows]),
   );
 }
@@ -225,7 +239,7 @@ export function cpuTimes(summary: RunSummary): Content {
     );
     return html`<p class="bar-label"><span>${label}</span><b>${formatNumber(sum(parts))} ms</b></p><div class="bar" aria-hidden="true">${segments}</div>`;
   });
-  const guide = `CPU time per 1,000 ${plan.load ? 'accepted' : 'acknowledged'} ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
+  const guide = `CPU time per 1,000 acknowledged ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
   return section(
     { title: 'CPU time by process', guide, isWorthless: isTooNoisy(summary) },
     legend(names),
@@ -300,12 +314,16 @@ export function machineNoise({ attempts }: RunSummary): Content {
         'CPU time that the lab could not use. If other processes are above the dashed line, the attempt is set aside.',
     },
     legend(names),
-    plot(title, {
-      marginTop: 12,
-      x: { label: 'attempt', ticks: Math.min(known.length - 1, 6), tickFormat: 'd' },
-      y: { zero: true, tickFormat: formatPercent },
-      marks: [Plot.ruleY([0.1], { strokeDasharray: '4 3' }), ...lines(series)],
-    }),
+    plot(
+      title,
+      {
+        marginTop: 12,
+        x: { label: 'attempt', ticks: Math.min(known.length - 1, 6), tickFormat: 'd' },
+        y: { zero: true, tickFormat: formatPercent },
+        marks: [Plot.ruleY([0.1], { strokeDasharray: '4 3' }), ...lines(series)],
+      },
+      names,
+    ),
     foldedTable('Table of the noise', [['attempt', ...names], ...rows]),
   );
 }
@@ -327,10 +345,11 @@ function chartSection({ title, guide, xLabel, yLabel, series: all }: AdviceChart
       Plot.dot(measured, { fill: colour(index), symbol: symbol(index), r: 4, dx }),
     ];
   });
+  const names = series.map(({ name }) => name);
   const x = { type: 'point', domain, label: xLabel, tickFormat: String } as const;
   return section(
     { title, guide },
-    legend(series.map(({ name }) => name)),
-    plot(title, { height: 250, x, y: { zero: true, label: yLabel }, marks }),
+    legend(names),
+    plot(title, { height: 250, x, y: { zero: true, label: yLabel }, marks }, names),
   );
 }

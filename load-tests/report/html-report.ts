@@ -1,10 +1,7 @@
-/** The report as one HTML file that needs neither scripts nor a network. */
-import { readFileSync } from 'node:fs';
-import type { LoadPlan } from '../engine/plan/load-plan.ts';
+/** The report of a run of the lab as a page. */
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
-import { causeSentences } from '../engine/statistics/cause-sentences.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
-import { hasFigures, mainAttempt } from '../engine/statistics/load-figures.ts';
+import { largestStages } from '../engine/statistics/hints.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
 import { adviceOf } from './advice/advice.ts';
 import {
@@ -19,8 +16,6 @@ import {
 import { heatMap, intervalChart, verdictGrid } from './cell-charts.ts';
 import { type Comparison, verdictChanges } from './compare-runs.ts';
 import { plural, simulatedIn } from './labels.ts';
-import { loadNotes } from './load-answer.ts';
-import { loadSections, loadSummary } from './load-charts.ts';
 import {
   type Content,
   foldedTable,
@@ -28,11 +23,9 @@ import {
   htmlTable,
   list,
   type Markup,
+  page,
   section,
   tableSection,
-  unbrokenFlags,
-  unbrokenUnits,
-  withCode,
 } from './markup.ts';
 import {
   describeMachine,
@@ -44,10 +37,9 @@ import {
   problems,
   runNotes,
 } from './sentences.ts';
-import { stageSection } from './stage-charts.ts';
+import { stageBars } from './stage-charts.ts';
 import { figureRows } from './tables.ts';
 
-const styles = readFileSync(new URL('report.css', import.meta.url), 'utf8').replace(/\s+/g, ' ');
 const MAX_LISTED_ATTEMPTS = 50;
 
 const verdictBadges: Readonly<Record<Headline['type'], Markup>> = {
@@ -63,59 +55,12 @@ const gradeBadges: Readonly<Record<GradeName, Markup>> = {
   worthless: html`<b class="badge warn">Speeds: too noisy to compare</b>`,
 };
 
-function page(title: string, subtitle: string, introduction: Content, sections: Content): string {
-  return html`<!doctype html>
-    <html lang="en"><head><meta charset="utf-8">
-    <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-    <meta name="viewport" content="width=device-width, initial-scale=1">
-    <title>${title} · Seatlog lab</title><style>${{ markup: styles }}</style></head>
-    <body><header><p><svg viewBox="0 0 20 20" aria-hidden="true"><rect width="20" height="20" rx="4"/><path d="m5 10.5 3.5 3.5 6.5-7.5"/></svg>
-    <b>Seatlog</b> lab</p><small>${subtitle}</small></header>
-    <main>${introduction}<div class="sections">${sections}</div></main></body></html>
-  `.markup;
-}
-
-const loadBadges: Readonly<Record<Headline['type'], Markup>> = {
-  ...verdictBadges,
-  clean: html`<b class="badge good">✓ Passed</b>`,
-  unknown: html`<b class="badge warn">! Needs attention</b>`,
-};
-
 function simulatedBadge(summary: RunSummary): Content {
   const simulated = simulatedIn(summary);
   return simulated !== null && html`<b class="badge">Simulated: ${simulated}</b>`;
 }
 
-function loadReport(summary: RunSummary, load: LoadPlan): string {
-  const { plan } = summary;
-  const { type, text, detail } = headline(summary);
-  const attempt = [mainAttempt(summary)].find((main) => main && hasFigures(main));
-  const notes = attempt && list(loadNotes(summary, attempt));
-  const introduction = html`<p class="badges">${loadBadges[type]} ${simulatedBadge(summary)}</p><h1>${unbrokenFlags(unbrokenUnits(text))}</h1><p class="lead">${withCode(detail)}</p>
-    ${attempt && plan.cells.length === 1 && plan.cells[0] && loadSummary(load, plan.cells[0].settings, attempt)}${notes && html`<div class="quiet">${notes}</div>`}<pre>${unbrokenFlags(plan.command)}</pre>`;
-  const shop =
-    load.target === undefined
-      ? 'a temporary shop'
-      : `${load.event?.replace(/,.*/, ' and other dates') ?? 'a shop'} at ${load.target}`;
-  const machine = `${load.target === undefined ? 'The shop and the buyers' : 'The buyers'} ran on ${describeMachine(plan.fingerprint)}.`;
-  return page(
-    plan.run,
-    `Load test of ${shop} · ${plan.createdAt.slice(0, 16).replace('T', ' ')} UTC`,
-    introduction,
-    attempt && [
-      loadSections(load, summary, attempt),
-      Object.keys(attempt.cpuMsPerThousand).length > 1 && cpuTimes(summary),
-      partitionShares(summary),
-      section(
-        { title: 'Machine and all figures', guide: `${machine} The seed was ${plan.seed}.` },
-        plan.cells.length === 1 && foldedTable('Table of the figures', [['figure', 'value'], ...figureRows(summary)]),
-      ),
-    ],
-  );
-}
-
-export function htmlReport(summary: RunSummary): string {
-  if (summary.plan.load !== undefined) return loadReport(summary, summary.plan.load);
+export function htmlReport(summary: RunSummary): Markup {
   const { plan, attempts, cells, grade, mainFigures } = summary;
   const { type, text, detail } = headline(summary);
   const failures = list([...problems(summary), ...missedThresholds(summary)]);
@@ -133,7 +78,7 @@ export function htmlReport(summary: RunSummary): string {
     (name) => !['cpuMsPerThousand', 'offeredPerSecond'].includes(name) || plan.figures.includes(name),
   );
   const advice = adviceOf(summary);
-  const { stages, bottleneck } = attempts.at(-1) ?? {};
+  const { stages } = attempts.at(-1) ?? {};
   const intervals = cells.length > 1 && advice === null ? charted.map((name) => intervalChart(summary, name)) : [];
   const subtitle = `${plan.run} · ${plural(cells.length, 'cell')} · ${plural(attempts.length, 'attempt')}`;
   return page(plan.question ?? plan.run, subtitle, introduction, [
@@ -141,7 +86,11 @@ export function htmlReport(summary: RunSummary): string {
     verdictGrid(summary),
     readingHelp(summary),
     cells.length === 1 && [
-      stages && stageSection(stages, 'Where the time went', causeSentences(bottleneck, false)),
+      stages &&
+        section(
+          { title: 'Where the time went', guide: largestStages(stages).join(' '), isWide: true },
+          stageBars(stages),
+        ),
       allFigures(summary),
     ],
     timelines(summary),
@@ -226,5 +175,5 @@ export function htmlComparison(comparison: Comparison): string {
   return page(title, title, html`<h1>${comparison.headline}</h1>${list(notes)}`, [
     tableSection('Verdicts', 'Totals of all attempts, before and after.', verdictChanges(comparison)),
     after.mainFigures.map((name) => intervalChart(graded, name, earlierCells)),
-  ]);
+  ]).markup;
 }

@@ -4,7 +4,6 @@ import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
 import { simulatedText } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
 import { FAN_STEPS } from '../engine/run-folder/rehearsal.ts';
-import { isFromBenchmark } from '../engine/statistics/attempt-figures.ts';
 import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
 import { formatNumber, formatValue, unitOf } from '../engine/statistics/numbers.ts';
 
@@ -47,6 +46,7 @@ const figureLabels: Readonly<Record<string, string>> = {
   queuedShare: 'share of buyers who had to queue',
   minMs: 'lowest latency',
   maxMs: 'highest latency',
+  cpuMsPerOrder: 'CPU time per order',
   p50Ms: 'p50 latency',
   p90Ms: 'p90 latency',
   p95Ms: 'p95 latency',
@@ -83,13 +83,15 @@ const figureLabels: Readonly<Record<string, string>> = {
 
 /** Without an entry above, the label follows from the name: `recordsPerBatch` is "records per batch". */
 export function figureLabel(name: string): string {
-  if (isFromBenchmark(name)) return name.slice(1);
   const words = name.replace(/(Ms|PerSecond|Megabytes)$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return figureLabels[name] ?? words.replace('cpu', 'CPU');
 }
 
 /** The label in a load test. Brokers acknowledge records, but a shop accepts orders. */
-export const saleLabel = (name: string): string => figureLabel(name).replace('acknowledged', 'accepted');
+export const saleLabel = (name: string): string =>
+  figureLabel(name)
+    .replace('acknowledged', 'accepted')
+    .replace(/(?<=^p[\d.]+) latency/, ' to the response');
 
 /** Returns `(12–15)` in the unit of the median, or nothing if both ends are equal. */
 export function formatRange(name: string, { median, low, high }: Figure): string {

@@ -1,14 +1,37 @@
 /** HTML from template literals. Values are escaped unless they are `Markup`. */
+import { readFileSync } from 'node:fs';
 import type { Table } from './tables.ts';
 
 export interface Markup {
   readonly markup: string;
+  /** The charts in it, each as an SVG document of its own. */
+  readonly charts?: readonly { readonly title: string; readonly svg: string }[];
 }
 
 export type Content = Markup | string | number | false | null | undefined | readonly Content[];
 
 export function html(parts: TemplateStringsArray, ...values: readonly Content[]): Markup {
-  return { markup: parts.map((part, index) => part.replace(/\n\s*/g, '\n') + render(values[index])).join('') };
+  const markup = parts.map((part, index) => part.replace(/\n\s*/g, '\n') + render(values[index])).join('');
+  return { markup, charts: chartsIn(values) };
+}
+
+function chartsIn(content: Content): NonNullable<Markup['charts']> {
+  if (typeof content !== 'object' || content === null) return [];
+  return 'markup' in content ? (content.charts ?? []) : content.flatMap(chartsIn);
+}
+
+/** One HTML file that needs neither scripts nor a network. */
+export function page(title: string, subtitle: string, introduction: Content, sections: Content): Markup {
+  const styles = readFileSync(new URL('report.css', import.meta.url), 'utf8').replace(/\s+/g, ' ');
+  return html`<!doctype html>
+    <html lang="en"><head><meta charset="utf-8">
+    <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+    <meta name="viewport" content="width=device-width, initial-scale=1">
+    <title>${title} · Seatlog lab</title><style>${{ markup: styles }}</style></head>
+    <body><header><p><svg viewBox="0 0 20 20" aria-hidden="true"><rect width="20" height="20" rx="4"/><path d="m5 10.5 3.5 3.5 6.5-7.5"/></svg>
+    <b>Seatlog</b> lab</p><small>${subtitle}</small></header>
+    <main>${introduction}<div class="sections">${sections}</div></main></body></html>
+  `;
 }
 
 function render(content: Content): string {
@@ -70,7 +93,6 @@ export function section({ title, guide, isWide, isWorthless }: SectionOptions, .
 }
 
 /** A section of the whole width. An empty table has none. */
-export function tableSection(title: string, guide: string, table: Table, style = ''): Content {
-  const content = html`<div class="${style}">${htmlTable(title, table)}</div>`;
-  return table.length > 0 && section({ title, guide, isWide: true }, content);
+export function tableSection(title: string, guide: string, table: Table): Content {
+  return table.length > 0 && section({ title, guide, isWide: true }, htmlTable(title, table));
 }

@@ -1,5 +1,6 @@
 /** Renders charts as SVG with Observable Plot. Colours are CSS variables, so that they follow the theme of the page. */
 import * as Plot from '@observablehq/plot';
+import { terminalText } from '@seatlog/runtime';
 import { parseHTML } from 'linkedom';
 import { formatNumber } from './labels.ts';
 import { type Content, html, type Markup } from './markup.ts';
@@ -8,6 +9,14 @@ const SYMBOLS = ['circle', 'square', 'triangle', 'diamond', 'cross', 'star'] as 
 const GLYPHS = ['●', '■', '▲', '◆', '✚', '★'];
 export const MAX_SERIES = SYMBOLS.length;
 const MAX_SYMBOLS_PER_LINE = 8;
+const WIDTH = 380;
+/** A file has no style sheet, so it gets the light colours of report.css. */
+const FILE_COLOURS: Readonly<Record<string, string>> = {
+  ...{ bad: '#b3201b', 'series-1': '#0072b2', 'series-2': '#c98500', 'series-3': '#009e73' },
+  ...{ 'series-4': '#b85c90', 'series-5': '#d55e00', 'series-6': '#5d5952' },
+};
+const FILE_MARGIN = 12;
+const LINE_HEIGHT = 15;
 
 export const colour = (index: number): string => `var(--series-${index + 1})`;
 
@@ -46,11 +55,11 @@ export function formatTick(value: number): string {
   return value >= 1000 ? `${formatNumber(value / 1000)}k` : formatNumber(value);
 }
 
-/** The chart is as wide as a phone. Wider pages show several side by side. */
-export function plot(label: string, options: Plot.PlotOptions): Markup {
+/** The chart is as wide as a phone. Wider pages show several side by side. `names` are the legend of its file. */
+export function plot(label: string, options: Plot.PlotOptions, names: readonly string[] = []): Markup {
   const svg = Plot.plot({
     document: parseHTML('<html></html>').document,
-    width: 380,
+    width: WIDTH,
     height: 210,
     marginTop: 26,
     marginBottom: 38,
@@ -66,7 +75,25 @@ export function plot(label: string, options: Plot.PlotOptions): Markup {
   svg.setAttribute('role', 'img');
   svg.setAttribute('aria-label', label);
   const roundCoordinates = (attribute: string): string => attribute.replace(/(\.\d)\d+/g, '$1');
-  return { markup: String(svg.outerHTML).replace(/ (d|transform|[xy][12]?|width|height)="[^"]*"/g, roundCoordinates) };
+  const markup = String(svg.outerHTML).replace(/ (d|transform|[xy][12]?|width|height)="[^"]*"/g, roundCoordinates);
+  return { markup, charts: [{ title: label, svg: svgFile(label, names, markup, Number(svg.getAttribute('height'))) }] };
+}
+
+/** Puts the title and the legend above a chart, on white. */
+function svgFile(title: string, names: readonly string[], markup: string, chartHeight: number): string {
+  const yOf = (line: number): number => FILE_MARGIN + LINE_HEIGHT * line;
+  const top = yOf(names.length + 1) + FILE_MARGIN / 2;
+  const [width, height] = [WIDTH + 2 * FILE_MARGIN, top + chartHeight + FILE_MARGIN];
+  const entries = names.map(
+    (name, index) =>
+      html`<text x="${FILE_MARGIN}" y="${yOf(index + 2)}"><tspan fill="${colour(index)}">${GLYPHS[index]}</tspan> ${terminalText(name)}</text>`,
+  );
+  const chart = markup.replace('<svg ', '<svg overflow="visible" ');
+  const file = html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${2 * width}" height="${2 * height}" font-family="sans-serif" font-size="10" color="#1b1a18">
+    <rect width="100%" height="100%" fill="#fff"/><text x="${FILE_MARGIN}" y="${yOf(1)}" font-size="11" font-weight="bold">${terminalText(title)}</text>
+    ${entries}<g transform="translate(${FILE_MARGIN} ${top})">${{ markup: chart }}</g></svg>
+  `;
+  return file.markup.replace(/var\(--([\w-]+)\)/g, (_, name: string) => FILE_COLOURS[name] ?? 'currentColor');
 }
 
 export function panels(items: readonly (readonly [caption: Content, chart: Content])[]): Markup {

@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
-import { summarizeRun } from '../engine/statistics/summarize-run.ts';
+import { type RunSummary, summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
 import { compareRuns, terminalComparison } from './compare-runs.ts';
 import { htmlReport } from './html-report.ts';
@@ -50,7 +50,7 @@ it('keeps the text of users from becoming markup or a formula', async () => {
 
 describe('the HTML report', () => {
   it('has all charts for 30 cells in 300 kB, without warnings of the chart library', () => {
-    const page = htmlReport(summarizeRun(large));
+    const page = htmlReport(summarizeRun(large)).markup;
     const titles = [...page.matchAll(/<h2>(.*?)<\/h2>/g)].map(([, title]) => title);
     expect(titles).toEqual(
       expect.arrayContaining([
@@ -70,24 +70,25 @@ describe('the HTML report', () => {
   });
 
   it('escapes texts, and works before the first attempt', () => {
-    const page = htmlReport(summarizeRun({ ...large, attempts: [], plan: { ...large.plan, question: '<script>' } }));
+    const page = htmlReport(
+      summarizeRun({ ...large, attempts: [], plan: { ...large.plan, question: '<script>' } }),
+    ).markup;
     expect(page).not.toContain('<script>');
     expect(page).toContain('The run is incomplete');
   });
 });
 
-it.each(['html', 'md', 'csv', 'omb'] as const)(
-  'shows the speeds of a worthless run in %s only on request',
-  async (format) => {
-    const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
-    const render = async (showAnyway: boolean) =>
-      JSON.stringify(await renderReport(summarizeRun(run, { showAnyway }), format));
-    expect(await render(false)).not.toContain('7.77');
-    expect(await render(true)).toContain('7.77');
-  },
-);
+it.each(['html', 'md', 'csv'] as const)('shows the speeds of a worthless run in %s only on request', async (format) => {
+  const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
+  const render = async (showAnyway: boolean) =>
+    JSON.stringify(await renderReport(summarizeRun(run, { showAnyway }), format));
+  expect(await render(false)).not.toContain('7.77');
+  expect(await render(true)).toContain('7.77');
+});
 
-describe.each([terminalReport, markdownReport, markdownFigures, htmlReport])('%o of a noisy run', (render) => {
+const htmlPage = (summary: RunSummary): string => htmlReport(summary).markup;
+
+describe.each([terminalReport, markdownReport, markdownFigures, htmlPage])('%o of a noisy run', (render) => {
   const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
   const report = (plan: Partial<Run['plan']>) =>
     render(summarizeRun({ ...run, plan: { ...run.plan, ...plan } })).replace(/<style>.*<\/style>/s, '');

@@ -1,4 +1,4 @@
-/** States the results of a run in words. */
+/** States the results of a run of the lab in words. */
 import type { Fingerprint } from '../engine/machine/fingerprint.ts';
 import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
 import { hasLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
@@ -21,8 +21,6 @@ import {
   simulatedIn,
   unitOfWork,
 } from './labels.ts';
-import { loadHeadline } from './load-headline.ts';
-import { listHeadline } from './load-values.ts';
 
 export interface Headline {
   /** `damage` is damage that the settings allow, and `unexpected` is any failure. */
@@ -47,8 +45,7 @@ export function headline(summary: RunSummary): Headline {
 }
 
 function plainHeadline(summary: RunSummary): Headline {
-  const { load, question, asks, figures } = summary.plan;
-  if (load !== undefined) return (summary.cells.length > 1 ? listHeadline : loadHeadline)(load, summary);
+  const { question, asks, figures } = summary.plan;
   const verdict = verdictHeadline(summary);
   const advice = ['clean', 'damage'].includes(verdict.type) ? adviceOf(summary) : null;
   if (advice !== null)
@@ -65,12 +62,12 @@ function plainHeadline(summary: RunSummary): Headline {
 /** Returns the answer if the headline is not already it. */
 export function furtherAnswer(summary: RunSummary): string | null {
   const text = answer(summary);
-  return summary.plan.load !== undefined || adviceOf(summary) !== null || text === headline(summary).text ? null : text;
+  return adviceOf(summary) !== null || text === headline(summary).text ? null : text;
 }
 
-/** Only a comparison of speeds is marked. A load test has a note instead. */
+/** Only a comparison of speeds is marked. */
 export function isTooNoisy({ plan, grade }: RunSummary): boolean {
-  return grade.name === 'worthless' && plan.asks === 'speed' && plan.load === undefined;
+  return grade.name === 'worthless' && plan.asks === 'speed';
 }
 
 export function verdictHeadline(summary: RunSummary): Headline {
@@ -86,9 +83,10 @@ export function verdictHeadline(summary: RunSummary): Headline {
   const checked = DAMAGES.filter((name) => cells.some(({ verdict }) => name in verdict));
   const [damage, ...others] = checked.filter((name) => foundIn(cells, name) > 0);
   if (damage !== undefined) {
-    const affected = sum(cells.map(({ verdict }) => verdict[damage]?.attemptsWithAny ?? 0));
+    const harmed = cells.filter((cell) => foundIn([cell], damage) > 0);
+    const affected = sum(harmed.map(({ verdict }) => verdict[damage]?.attemptsWithAny ?? 0));
     const detail = [
-      `These settings allow that. It happened in ${affected} of ${plural(attempts.length, 'attempt')}.`,
+      `These settings allow that. It happened in ${affected} of their ${plural(attemptsOf(harmed).length, 'attempt')}.`,
       ...others.map((name) => `In addition, ${damagePhrase(summary, cells, name)}.`),
     ];
     return { type: 'damage', text: damageSentences(summary, damage), detail: detail.join(' ') };

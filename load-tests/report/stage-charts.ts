@@ -2,11 +2,10 @@
 import type { OrderStage } from '@seatlog/contracts';
 import { sum } from '../engine/statistics/sum.ts';
 import { formatValue } from './labels.ts';
-import { html, type Markup, section } from './markup.ts';
+import { html, type Markup } from './markup.ts';
 import type { Table } from './tables.ts';
 
 const COLUMNS = { typicalMs: 'typical order', slowMs: 'slowest 5 %' } as const;
-const GUIDE = 'The way of an order, from its buyer to its confirmation. Each bar begins where the one above it ends.';
 const TEXT_WIDTH = 16;
 
 /** `from` and `width` are shares of the total. */
@@ -35,11 +34,11 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
       return `${time.padStart(7)} ${' '.repeat(start)}${'█'.repeat(end - start)}`.padEnd(8 + TEXT_WIDTH);
     }),
   ]);
-  const header = ['Where the time went', ...columns.map(({ title }) => title)];
+  const header = ['stage', ...columns.map(({ title }) => title)];
   return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
 }
 
-export function stageSection(stages: readonly OrderStage[], title = 'Where the time went', guide = GUIDE): Markup {
+export function stageBars(stages: readonly OrderStage[]): Markup {
   const percent = (share: number): string => `${(100 * share).toFixed(1)}%`;
   const charts = waterfalls(stages).map(({ title: whose, total, bars }) => {
     const rows = bars.map(
@@ -51,5 +50,5 @@ export function stageSection(stages: readonly OrderStage[], title = 'Where the t
     );
     return html`<table class="stages"><caption>${whose}: ${total}</caption>${rows}</table>`;
   });
-  return section({ title, guide, isWide: true }, html`<div class="panels halves">${charts}</div>`);
+  return html`<div class="panels halves">${charts}</div>`;
 }

@@ -61,13 +61,12 @@ export function figureTable(summary: RunSummary): Table {
   const withComparison = (values: string[], comparison: string): string[] =>
     isCompared ? values.toSpliced(grade.name === 'quotable' || !isSpeed(first) ? 1 : 0, 0, comparison) : values;
   const header = withComparison(mainFigures.map(figureLabel), `${figureLabel(first)} against baseline`);
-  const table = tableOfCells(summary, header, (cell) =>
+  return tableOfCells(summary, header, (cell) =>
     withComparison(
       mainFigures.map((name) => (name in cell.figures ? formatFigure(name, cell.figures[name]) : whyMissing(cell))),
       cell.figures[first] === undefined ? '' : formatComparison(cell.figures[first]),
     ),
   );
-  return withCauses(table, cells);
 }
 
 /** All figures of a single cell. With `isBrief`, a zero is only listed if it is good news. */
@@ -75,15 +74,6 @@ export function figureRows({ cells: [cell] }: RunSummary, { isBrief = false } = 
   return Object.entries(cell?.figures ?? {})
     .filter(([name, { high }]) => !isBrief || high > 0 || name === 'dropped' || name === 'maxLag')
     .map(([name, figure]) => [figureLabel(name), formatFigure(name, figure)]);
-}
-
-export const causeName = ({ bottleneck }: Attempt): string => bottleneck?.cause?.replace('-', ' ') ?? '–';
-
-/** Adds the measured cause of each cell of a sale. Runs of earlier releases have none. */
-export function withCauses(table: Table, cells: readonly Cell[]): Table {
-  const causes = cells.map(({ attempts }) => [...new Set(attempts.map(causeName))].join(' or ') || '–');
-  if (causes.every((cause) => cause === '–')) return table;
-  return table.map((row, index) => [...row, causes[index - 1] ?? 'cause']);
 }
 
 /** The figures, behind the verdicts that are not an expected zero in every cell. Without figures, all verdicts. */
@@ -146,4 +136,12 @@ export function paragraphs(...texts: readonly (string | null)[]): string {
 
 export function bullets(texts: readonly (string | null)[]): string {
   return texts.flatMap((text) => (text === null ? [] : [`- ${text}`])).join('\n');
+}
+
+export function markdownBullets(texts: readonly (string | null)[]): string {
+  return bullets(texts.map((text) => text && markdownText(text)));
+}
+
+export function markdownCode(line: string): string {
+  return `\`\`\`\n${terminalText(line)}\n\`\`\``;
 }

@@ -19,7 +19,7 @@ export class ControlError extends Error {
 }
 
 /**
- * Listens on loopback by default. Requests need the key, as a bearer token or as `?token=`, and must not come from a page of
+ * Listens on loopback by default. Requests need the key as a bearer token, and must not come from a page of
  * another origin. Errors are returned as `{ detail }`.
  */
 export class ControlServer implements AsyncDisposable {
@@ -30,8 +30,8 @@ export class ControlServer implements AsyncDisposable {
   constructor(key = randomBytes(KEY_BYTES).toString('base64url')) {
     this.key = key;
     parseBodies(this.routes);
-    this.routes.addHook<{ Querystring: { token?: string } }>('onRequest', async ({ headers, query }) => {
-      const given = String(headers.authorization?.replace(/^Bearer /, '') ?? query.token);
+    this.routes.addHook('onRequest', async ({ headers }) => {
+      const given = String(headers.authorization?.replace(/^Bearer /, ''));
       if (!timingSafeEqual(digest(given), digest(key))) throw new ControlError(401, 'The token is missing or wrong.');
       if ((headers.origin ?? this.url) !== this.url)
         throw new ControlError(403, 'Pages of other origins have no access.');
@@ -46,10 +46,6 @@ export class ControlServer implements AsyncDisposable {
 
   get url(): string {
     return `http://127.0.0.1:${(this.routes.server.address() as AddressInfo).port}`;
-  }
-
-  urlWithToken(path: string): string {
-    return `${this.url}${path}?token=${this.key}`;
   }
 
   /** Port 0 selects a free one. */

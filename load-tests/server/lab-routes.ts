@@ -1,6 +1,4 @@
 /** The HTTP API of the lab. `@seatlog/view-contracts` describes the responses. */
-import { Readable } from 'node:stream';
-import { setTimeout } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { ControlError } from './control-server.ts';
@@ -8,23 +6,21 @@ import { commandLine } from '../engine/plan/command-line.ts';
 import { listExperiments } from '../engine/plan/experiments.ts';
 import { parseMatrix } from '../engine/plan/matrix.ts';
 import type { Plan } from '../engine/plan/plan.ts';
-import { compareRuns } from '../report/compare-runs.ts';
-import { renderComparison, renderReport } from '../report/render-report.ts';
+import { renderReport } from '../report/render-report.ts';
 import { listRuns, type RunFolder } from '../engine/run-folder/run-folder.ts';
 import { planRun } from '../lab.ts';
 import { summarizeRun } from '../engine/statistics/summarize-run.ts';
 import { describeCatalogue } from './describe-catalogue.ts';
-import { describePlan, describeResults, describeRun } from './describe-run.ts';
+import { describePlan, describeRun } from './describe-run.ts';
 import { RunLauncher, type Suspendable } from './run-launcher.ts';
 
 const MAX_LISTED_RUNS = 30;
-const EVENT_INTERVAL_MS = 250;
 const MATRIX_FILE = 'matrix.json';
 
 const matrixSchema = z.record(z.string(), z.unknown());
 const startQuerySchema = z.object({ experiment: z.string().optional(), dryRun: z.stringbool().default(false) });
 
-type RunRequest = FastifyRequest<{ Params: { id: string }; Querystring: { compare?: string } }>;
+type RunRequest = FastifyRequest<{ Params: { id: string } }>;
 
 /** `demo` is suspended during runs that are started through these routes. */
 export function addLabRoutes(routes: FastifyInstance, demo: Suspendable | null = null): void {
@@ -53,23 +49,11 @@ export function addLabRoutes(routes: FastifyInstance, demo: Suspendable | null =
     launcher.stop(runOf(params.id));
     return reply.code(202).send({});
   });
-  routes.get('/lab/runs/:id/events', ({ params, headers }: RunRequest, reply) => {
-    const folder = runOf(params.id);
-    const hasEnded = () => reply.raw.destroyed || launcher.stateOf(folder) !== 'running';
-    const events = followEvents(folder, Number(headers['last-event-id']) || 0, hasEnded);
-    return reply.type('text/event-stream').send(Readable.from(events));
-  });
-  routes.get('/lab/runs/:id/cells', (request: RunRequest) => resultsOf(request).summary.cells);
-  routes.get('/lab/runs/:id/results', (request: RunRequest) => {
-    const { summary, comparison } = resultsOf(request);
-    return describeResults(summary, comparison);
-  });
-  routes.get('/lab/runs/:id/report', async (request: RunRequest, reply) => {
-    const { summary, comparison } = resultsOf(request);
-    if (summary.attempts.length === 0) throw new ControlError(404, 'This run has not finished an attempt.');
-    const html =
-      comparison === null ? (await renderReport(summary, 'html'))['report.html'] : await renderComparison(comparison);
-    return reply.type('text/html; charset=utf-8').send(html);
+  routes.get('/lab/runs/:id/report', async ({ params }: RunRequest, reply) => {
+    const run = runOf(params.id).read();
+    if (run.attempts.length === 0) throw new ControlError(404, 'This run has not finished an attempt.');
+    const files = await renderReport(summarizeRun(run), 'html');
+    return reply.type('text/html; charset=utf-8').send(files['report.html']);
   });
 }
 
@@ -78,12 +62,6 @@ function runOf(id: string): RunFolder {
   const folder = listRuns().find((run) => run.id === id);
   if (folder === undefined) throw new ControlError(404, `There is no run ${id}.`);
   return folder;
-}
-
-function resultsOf({ params, query }: RunRequest) {
-  const run = runOf(params.id).read();
-  const comparison = query.compare === undefined ? null : compareRuns(runOf(query.compare).read(), run);
-  return { summary: summarizeRun(run), comparison };
 }
 
 function planOf(experiment: string | undefined, overrides: Record<string, unknown>): { plan: Plan; matrix: object } {
@@ -103,19 +81,4 @@ function planOf(experiment: string | undefined, overrides: Record<string, unknow
   const flags = Object.entries(overrides).flatMap(([name, value]) => [`--${name}`, String(value)]);
   const args = needsFile ? [MATRIX_FILE] : [...(experiment === undefined ? [] : [experiment]), ...flags];
   return { matrix, plan: planRun(parsed, { name: experiment ?? parsed.level, command: commandLine('lab run', args) }) };
-}
-
-/** Yields the events after a sequence number, as server-sent events. */
-async function* followEvents(folder: RunFolder, after: number, hasEnded: () => boolean): AsyncGenerator<string> {
-  let sent = after;
-  yield ':\n\n';
-  for (;;) {
-    const isLastRead = hasEnded();
-    for (const event of folder.events().slice(Math.max(0, sent))) {
-      yield `event: ${event.type}\nid: ${event.seq}\ndata: ${JSON.stringify(event)}\n\n`;
-      sent = event.seq;
-    }
-    if (isLastRead) return;
-    await setTimeout(EVENT_INTERVAL_MS);
-  }
 }

@@ -362,8 +362,6 @@ describe('the console', { tags: 'chromium' }, () => {
       expect(lostWith('1')).toBeGreaterThan(0);
       expect(lostWith('all')).toBe(0);
       const lost = lostWith('1').toLocaleString('en');
-      await page.getByRole('row', { name: new RegExp(`^1 expected ✕ ${lost} `) }).waitFor();
-      await page.getByRole('row', { name: /^all 0 / }).waitFor();
       await expectAccessible(page);
 
       const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save as HTML').click()]);
@@ -373,8 +371,8 @@ describe('the console', { tags: 'chromium' }, () => {
       await report
         .getByRole('heading', { name: new RegExp(`^\\D*${lost} .* with acks=1, and none with acks=all`) })
         .waitFor();
-      await page.goto(`${page.url()}?compare=${findRun().id}`);
-      await page.getByText('The verdicts are the same.').waitFor();
+      await page.getByRole('link', { name: 'Open the report' }).click();
+      await page.getByRole('heading', { name: /with acks=1, and none with acks=all/ }).waitFor();
       await expect.poll(() => system.stack.isOnSale('spring-gala')).toBe(true);
     });
   });

@@ -59,11 +59,11 @@ describe('the control room', { tags: 'chromium' }, () => {
     it('shows the stages of a sale with a hot key in its report', async () => {
       isolateLab();
       const line =
-        'load --rate 30 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 12 --key event --mix pairs=0 --no-build';
+        'load --rate 30 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 12 --key event --mix pairs=0 --no-build --json';
       const { report } = (await runCommand('apps/cli/src/main.ts', line.split(' '))).parseResult() as {
         report: string;
       };
-      const page = await openPage(`file://${report}`, { viewport: { width: 1440, height: 675 } });
+      const page = await openPage(`file://${report}`, { viewport: { width: 1440, height: 1000 } });
       await page.screenshot({ path: join(PICTURES, 'stages.png') });
     });
 

@@ -139,9 +139,9 @@ describe('a rehearsal', () => {
     const limits = ['page', 'place', 'seatMap', 'basket', 'order', 'ticket'].map(
       (step) => `--threshold ${step}P99Ms<2m`,
     );
-    const line = `load --target ${target} --seconds 1 --think 0 --mix pairs=1,best=1,leaving=0 --threshold stallMs<2m ${limits.join(' ')} ${options}`;
+    const line = `load --json --target ${target} --seconds 1 --think 0 --mix pairs=1,best=1,leaving=0 --threshold stallMs<2m ${limits.join(' ')} ${options}`;
     const command = await runCommand('apps/cli/src/main.ts', line.split(' '));
-    return command.parseResult() as { exitCode: number; headline: string; report: string };
+    return command.parseResult() as { exitCode: number; report: string };
   }
 
   /** Returns the URL of a proxy that lets `onFile` delay a file, or refuse it by returning false. */
@@ -168,7 +168,9 @@ describe('a rehearsal', () => {
     expect(result).toMatchObject({
       exitCode: 0,
       check: 'full',
-      headline: expect.stringMatching(/^The hall was sold out after .*: 8 fans came for 6 seats\./),
+      verdict: expect.arrayContaining([
+        expect.stringMatching(/^The hall was sold out after .*: 8 fans came for 6 seats\./),
+      ]),
       figures: { errorFans: 0, firstScreenP99Ms: time, payToTicketP99Ms: time, mailP99Ms: time },
     });
     expect(readFileSync(result.report, 'utf8')).toContain('aria-label="Where the fans were"');
@@ -178,7 +180,9 @@ describe('a rehearsal', () => {
     const result = await rehearse('--event may-1,may-2 --fans 16 --seed 1 --threshold filesP99Ms<2m');
     expect(result).toMatchObject({
       exitCode: 0,
-      headline: expect.stringMatching(/^All 2 dates were sold out after .*: 16 fans came for 4 seats\./),
+      verdict: expect.arrayContaining([
+        expect.stringMatching(/^All 2 dates were sold out after .*: 16 fans came for 4 seats\./),
+      ]),
       figures: { frontPageFans: expect.toSatisfy((fans: number) => fans > 0) },
       rehearsal: { dates: ['may-1', 'may-2'].map((eventId) => ({ eventId, seats: { bought: 2, free: 0 } })) },
     });
@@ -207,7 +211,7 @@ describe('a rehearsal', () => {
   it('fails behind a proxy that delays the files', async () => {
     expect(await rehearse('--event faulty --fans 1', await startProxy(() => sleep(1100, true)))).toMatchObject({
       exitCode: 99,
-      headline: expect.stringMatching(/^Loading the files was too slow/),
+      verdict: expect.arrayContaining([expect.stringMatching(/^Missed threshold: p99 of loading the files/)]),
     });
   });
 
@@ -215,7 +219,9 @@ describe('a rehearsal', () => {
     let files = 0;
     expect(await rehearse('--event faulty --fans 2', await startProxy(() => ++files > 1))).toMatchObject({
       exitCode: 99,
-      headline: expect.stringMatching(/^1 of 2 fans saw an error while loading the files: .*503.* bought 4 seats/),
+      verdict: expect.arrayContaining([
+        expect.stringMatching(/^1 of 2 fans saw an error while loading the files: .*503/),
+      ]),
     });
   });
 
@@ -223,7 +229,9 @@ describe('a rehearsal', () => {
     stack.process('seat-projector').kill();
     expect(await rehearse('--event faulty --fans 2 --settle 1')).toMatchObject({
       exitCode: 1,
-      headline: expect.stringMatching(/^2 of 2 fans saw an error while loading the seat map: .*seat projector/),
+      verdict: expect.arrayContaining([
+        expect.stringMatching(/^2 of 2 fans saw an error while loading the seat map: .*seat projector/),
+      ]),
     });
   });
 });

@@ -286,11 +286,11 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     });
   });
 
-  it('Q2, Q4: sells out to the buyers of the profile `crowd` with a clean audit', async () => {
+  it('Q2, Q4: sells out to the buyers of the profile `queue` with a clean audit', async () => {
     const first = await openQueue('club');
     await expect.poll(() => api.place('DELETE', first, 'club')).toMatchObject({ status: 204 });
     const settings = {
-      profile: 'crowd',
+      profile: 'queue',
       mix: 'pairs=1',
       connections: 16,
       'keep-alive': 'on',

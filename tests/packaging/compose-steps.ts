@@ -170,6 +170,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
         '--rate=20',
         '--seconds=10',
         `--results=${results}`,
+        '--json',
       );
       const { report, check } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as Record<string, string>;
       deepStrictEqual(check, 'full');

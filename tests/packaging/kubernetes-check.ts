@@ -18,9 +18,8 @@ const LOAD_SECONDS = 150;
 const MIGRATION = '9999-deployment-check.sql';
 
 interface LoadReport {
-  readonly headline: string;
-  readonly counts: { readonly offered: number; readonly dropped: number };
-  readonly figures: { readonly failedBuyers: number };
+  readonly verdict: readonly string[];
+  readonly figures: Readonly<Record<'buyers' | 'dropped' | 'failedBuyers', number>>;
 }
 
 type Timed = (description: string, action: () => Promise<unknown>) => Promise<void>;
@@ -82,11 +81,11 @@ class Trial {
    */
   async sell(seconds: number): Promise<void> {
     const output = await this.run('seatlog', ...LOAD, `--seconds=${seconds}`);
-    const { headline, counts, figures } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as LoadReport;
-    if (figures.failedBuyers !== 0 || counts.dropped > MAX_UNSENT_SHARE * counts.offered)
-      throw new CommandError(headline);
-    if (counts.dropped > 0)
-      process.stderr.write(`! The generator could not start ${counts.dropped} of ${counts.offered} buyers on time.\n`);
+    const { verdict, figures } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as LoadReport;
+    if (figures.failedBuyers !== 0 || figures.dropped > MAX_UNSENT_SHARE * figures.buyers)
+      throw new CommandError(verdict.join(' '));
+    if (figures.dropped > 0)
+      process.stderr.write(`! The generator could not start ${figures.dropped} of ${figures.buyers} buyers on time.\n`);
   }
 
   query(statement: string): Promise<string> {

@@ -2,17 +2,17 @@
 /** Load-tests a running shop. Requires built apps (npm run build). */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { BrokerObserver, silentBrokers, steadyNow } from '@seatlog/load-tests/testing';
-import { createVenue } from '@seatlog/load-tests';
+import { BrokerObserver, steadyNow } from '@seatlog/load-tests/testing';
+import { createVenue, type LoadResult } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { startTicketing } from '@seatlog/ticketing-stack';
 import { expect, it, vi } from 'vitest';
 import { isolateLab, runCommand } from '../command.ts';
 
 async function load(line: string) {
-  const command = await runCommand('apps/cli/src/main.ts', `load ${line}`.split(' '));
+  const command = await runCommand('apps/cli/src/main.ts', `load ${line} --json`.split(' '));
   expect(command.code, command.output).toBe(0);
-  return command.parseResult() as { folder: string; counts: { acked: number } };
+  return command.parseResult() as LoadResult & { folder: string };
 }
 
 it('L1 L2 L6 two shards from one address buy in a running shop, and their merge audits its stores', async () => {
@@ -27,13 +27,12 @@ it('L1 L2 L6 two shards from one address buy in a running shop, and their merge 
   const line = `--target ${bookingApiUrl} --event gala --stages 1s:20 --think 200 --start-at ${Date.now() + 1000}`;
   const shards = await Promise.all(['1/2', '2/2'].map((shard) => load(`${line} --shard ${shard}`)));
   vi.stubEnv('DATABASE_URL', databaseUrl).stubEnv('REDIS_URL', redisUrl).stubEnv('BROKERS', brokers);
-  const acked = shards.reduce((sum, { counts }) => sum + counts.acked, 0);
+  const acked = shards.reduce((sum, { orders }) => sum + orders.accepted, 0);
   const merged = await load(`merge ${shards.map(({ folder }) => folder).join(' ')}`);
   expect(merged).toMatchObject({
     check: 'full',
-    counts: { offered: 20, acked, delivered: acked },
-    latencyMs: { fromSchedule: { count: acked } },
-    verdict: { lost: { found: 0, examined: acked } },
+    orders: { accepted: acked, confirmed: acked, lost: 0, soldTwice: 0 },
+    figures: { buyers: 20 },
   });
   expect(JSON.stringify(merged)).not.toContain('HOLD_LIMIT_REACHED');
 });
@@ -51,8 +50,7 @@ it('a crowd buys without sessions, and the observer of a test tells a paused bro
   const { bookingApiUrl, brokers } = stack.endpoints;
   const result = await load(`--crowd --target ${bookingApiUrl} --event gala --rate 10 --seconds 2 --patience 60`);
   expect(result).toMatchObject({
-    counts: { started: 20 },
-    figures: { requests: 20, noResponseBuyers: 0, heldBackBuyers: 0 },
+    figures: { requests: 20, noResponseBuyers: 0, dropped: 0 },
     stages: expect.arrayContaining([expect.objectContaining({ id: 'arrival' })]),
   });
 
@@ -66,7 +64,7 @@ it('a crowd buys without sessions, and the observer of a test tells a paused bro
   broker.kill('SIGSTOP');
   const pausedAt = steadyNow();
   try {
-    await expect.poll(() => silentBrokers(signs(pausedAt).brokers).names, { timeout: 60_000 }).toEqual([2]);
+    await expect.poll(() => signs(pausedAt).states?.at(-1)?.silent, { timeout: 60_000 }).toEqual([2]);
   } finally {
     broker.kill('SIGCONT');
   }

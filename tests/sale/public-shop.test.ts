@@ -32,10 +32,7 @@ it.each([
       PARTITION_KEY: 'user',
     },
   ],
-  [
-    'console',
-    { PROTECT_CONSOLE: 'false', SEATLOG_LAB: '1', STAGE_URL: 'http://127.0.0.1:1', LAB_URL: 'http://127.0.0.1:1' },
-  ],
+  ['console', { PROTECT_CONSOLE: 'false', SEATLOG_LAB: '1', STAGE_URL: 'http://127.0.0.1:1' }],
   ['fulfilment', { MAX_MAILS_PER_RECIPIENT: '0', MAX_MAILS_PER_ADDRESS: '0' }],
   ['provision', { DATABASE_URL: 'postgres://seatlog@127.0.0.1:1/seatlog', SEED_DEMO_EVENT: 'true' }],
 ] as const)('E14: %s refuses to start, and names each variable with its remedy', (service, variables) => {

@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  type Attempt,
   findRun,
-  headline,
+  type LoadResult,
   parseMatrix,
   planRun,
   RunFolder,
   runLab,
   summarizeRun,
+  terminalReport,
   ticketingLevel,
 } from '@seatlog/load-tests';
 import { expect, it } from 'vitest';
@@ -20,12 +20,12 @@ import { processesOf } from '../processes-of.ts';
 it('a spike accounts for every arrival, passes the audit, and leaves a report but no process', async () => {
   const folder = isolateLab();
   const line =
-    'load --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --no-build';
+    'load --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --no-build --json';
   const command = await runCommand('apps/cli/src/main.ts', line.split(' '));
   expect(command.code, command.output).toBe(0);
-  expect(command.output).toMatch(/3 s {2}offered .*✓ audit passed/s);
+  expect(command.output).toMatch(/✓ audit passed/);
 
-  const { counts, latencyMs, verdict } = command.parseResult() as Attempt;
+  const { counts, latencyMs, verdict } = findRun().read().attempts[0]!;
   const refused = Object.values(counts.refused).reduce((sum, count) => sum + count, 0);
   expect(counts.offered).toBe(60);
   expect(counts.acked + refused + counts.undecided + counts.dropped).toBe(60);
@@ -34,11 +34,12 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   // The audit includes the warm-up and the opening orders.
   expect(verdict.lost?.examined).toBeGreaterThan(counts.acked);
 
-  const result = command.parseResult() as { readonly file: string };
-  expect(result).toMatchObject({ ok: true, seed: 7, violations: [], orders: { accepted: counts.acked, lost: 0 } });
-  expect(JSON.parse(readFileSync(result.file, 'utf8'))).toEqual(result);
+  const result = command.parseResult() as LoadResult;
+  expect(result).toMatchObject({ ok: true, problems: [], orders: { accepted: counts.acked, lost: 0 } });
+  expect([result.workers.length, result.partitions.length, result.apis.length]).toEqual([1, 4, 1]);
+  expect(result).toMatchObject(JSON.parse(readFileSync(join(findRun().path, 'result.json'), 'utf8')));
 
-  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('No order was lost');
+  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('0 lost');
   expect(processesOf(folder)).toEqual([]);
 });
 
@@ -50,8 +51,5 @@ it('negative control: without its guards and the unique index, a seat is sold tw
   const folder = RunFolder.create(planRun(matrix, { name: 'control', command: '' }));
   await runLab(folder, { signal, onEvent: () => undefined, level: ticketingLevel({ build: false }) });
   const run = folder.read();
-  expect(headline(summarizeRun(run)), run.attempts[0]?.why).toMatchObject({
-    type: 'damage',
-    text: '1 seat was sold twice.',
-  });
+  expect(terminalReport(summarizeRun(run)), run.attempts[0]?.why).toContain('1 seat was sold twice.');
 });

@@ -14,7 +14,6 @@ import { Context, type Terminal } from './context.ts';
 import { addDumpLogCommand } from './dump-log/dump-log-command.ts';
 import { reportFailure } from './failures.ts';
 import { addPerfCommand } from './perf/perf-command.ts';
-import { addPlanCommand } from './plan/plan-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './audit/audit-command.ts';
@@ -134,7 +133,6 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
   addLogDirsCommand(program, context);
   addDumpLogCommand(program, context);
   addPerfCommand(program, context);
-  addPlanCommand(program, context);
   addDoctorCommand(program, context);
   addCompletionCommand(program, context);
   const lab = program.command('lab').description('compare settings and faults on a temporary cluster');

@@ -48,9 +48,6 @@ export const configurationSchema = z.object({
       'Control port of the process that started the system, without which ghost buyers and processes cannot be controlled.',
     ),
   STAGE_KEY: field.key().optional().describe('Key of the control port in STAGE_URL, if it is not OPERATOR_SECRET.'),
-  LAB_URL: field.httpUrl
-    .optional()
-    .describe('The address that `seatlog lab serve` prints, with its token, if the lab is not that of STAGE_URL.'),
   CONSUMER_GROUP: field.name.default('db-writer').describe('Consumer group of the reservation workers.'),
   MAP_GROUP: field.name.default('seat-map').describe('Consumer group of the seat projector.'),
   REFUND_GROUP: field.name.default('refund-notifier').describe('Consumer group of the fulfilment service.'),

@@ -39,10 +39,6 @@ it('reads a quoted secret as the services do, because the demo prints it in its 
   expect(demoSettings({}, { DOOR_SECRET: ' "a-secret" ' }).settings).toEqual({ DOOR_SECRET: 'a-secret' });
 });
 
-it('--shop-pace sets the pace of the shop', () => {
-  expect(demoSettings({ shopPace: 120 }, {}).settings).toEqual({ WAITING_ROOM_SHOP_PACE: '120' });
-});
-
-it('--pace sets the pace of every queue', () => {
-  expect(demoSettings({ pace: 120 }, { WAITING_ROOM_PACE: '50' }).settings).toEqual({ WAITING_ROOM_PACE: '120' });
+it('--pace sets the pace of the shop', () => {
+  expect(demoSettings({ pace: 120 }, {}).settings).toEqual({ WAITING_ROOM_SHOP_PACE: '120' });
 });

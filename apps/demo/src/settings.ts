@@ -15,10 +15,8 @@ export interface SettingFlags {
   /** Default: PRODUCER_ACKS, or all. */
   readonly acks?: SaleSettings['acks'];
   readonly key?: SaleSettings['key'];
-  /** Default: WAITING_ROOM_PACE, or automatic. */
-  readonly pace?: number | undefined;
   /** Default: WAITING_ROOM_SHOP_PACE, or automatic. */
-  readonly shopPace?: number | undefined;
+  readonly pace?: number | undefined;
   /** A setting of the simulated payment provider. */
   readonly providerLimit?: number | undefined;
   /** Ids of the events of `--event`. */
@@ -61,8 +59,7 @@ export function demoSettings(flags: SettingFlags, environment: NodeJS.ProcessEnv
   ignore(variables.ignored, 'the demo chooses its addresses, names, files and broker configs itself.');
   override('PRODUCER_ACKS', '--acks', flags.acks);
   override('PAYMENT_RATE_LIMIT', '--provider-limit', flags.providerLimit?.toString());
-  override('WAITING_ROOM_PACE', '--pace', flags.pace?.toString());
-  override('WAITING_ROOM_SHOP_PACE', '--shop-pace', flags.shopPace?.toString());
+  override('WAITING_ROOM_SHOP_PACE', '--pace', flags.pace?.toString());
   override('FEATURED_EVENTS', '--event', flags.eventIds?.join(',') || undefined);
   // The demo applies this flag after the start, as the control room does.
   if (flags.key !== undefined) ignore(['PARTITION_KEY'], '--key takes precedence.');

@@ -5,6 +5,7 @@ import type { StackOptions } from '@seatlog/ticketing-stack';
 import { type StageAction, type StageProcess, type StageRequest, stageRequestSchema } from '@seatlog/view-contracts';
 import {
   controlActionSchema,
+  type ControlMark,
   ghostBuyersSchema,
   saleSettingsSchema,
   type GhostBuyers as Settings,
@@ -34,6 +35,15 @@ export interface StageOptions {
 
 const NO_LAB_RUNS =
   'The lab starts servers of its own, so it needs `npm start` instead of Compose. The control room experiments on this shop.';
+
+const MARKS: Partial<Record<StageRequest['action'], readonly [ControlMark['type'], string]>> = {
+  start: ['setting', 'Started'],
+  resume: ['setting', 'Resumed'],
+  pause: ['hold', 'Paused'],
+  stop: ['hold', 'Stopped'],
+  kill: ['kill', 'Killed'],
+  'kill-and-return': ['kill', 'Killed and restarted'],
+};
 
 interface OfEvent {
   readonly Querystring: { readonly eventId?: string };
@@ -99,7 +109,6 @@ export class Stage implements AsyncDisposable {
       console: {
         STAGE_URL: this.#server.url,
         STAGE_KEY: this.#server.key,
-        LAB_URL: this.#server.urlWithToken('/lab'),
         SEATLOG_LAB: '1',
       },
     } satisfies Partial<StackOptions>;
@@ -179,7 +188,16 @@ export class Stage implements AsyncDisposable {
     const process = this.#processes.find(({ status }) => status.name === name);
     this.#requireRunning();
     if (process === undefined) throw new ControlError(404, `The demo does not control a process named ${name}.`);
-    return { at: Date.now(), name, action: request.action, command: await this.#execute(process, request) };
+    const at = Date.now();
+    const command = await this.#execute(process, request);
+    const [type, text] = MARKS[request.action] ?? [];
+    // A container reports its changes itself.
+    if (type !== undefined && process.commandOf === undefined)
+      this.#system.controlRoom?.markOnChart(
+        type === 'kill' && !name.startsWith('broker-') ? 'hold' : type,
+        `${text} ${name}`,
+      );
+    return { at, name, action: request.action, command };
   }
 
   /** Returns the equivalent shell command. */

@@ -3,7 +3,7 @@ import type { MachineNoise, Measurement, NoiseSign } from '../run-folder/attempt
 import { median } from '../statistics/median.ts';
 import { formatPercent } from '../statistics/numbers.ts';
 
-const MAX_OTHERS_SHARE = 0.1;
+export const MAX_OTHERS_SHARE = 0.1;
 /** Steal that is usual for a machine is noise too, because it comes in bursts. */
 const MAX_STEAL_SHARE = 0.08;
 const MAX_EXTRA_STEAL_SHARE = 0.05;

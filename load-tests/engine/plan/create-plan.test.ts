@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
 import { planRun } from '../../lab.ts';
-import { pairCombinations } from './combinations.ts';
 import { listExperiments, parseMatrixFile } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';
 import { defaultSettings } from './settings.ts';
@@ -32,27 +31,6 @@ describe('a plan', () => {
       'min-isr=2,replicas=3',
     ]);
     expect(cellsOf({ acks: 1, idempotence: ['on', 'off'] })).toEqual(['all']);
-  });
-
-  it('varies one setting at a time as a star', () => {
-    expect(cellsOf({ ...matrix, plan: 'star', baseline: { acks: 1 } })).toEqual([
-      'acks=1,partitions=6',
-      'acks=1,partitions=1',
-      'acks=all,partitions=6',
-    ]);
-  });
-
-  it('covers all pairs of values with few cells', () => {
-    const lists = [4, 4, 3, 3, 3, 3, 3, 3, 2, 2, 2, 2].map((length) => Array.from({ length }, (_, value) => value));
-    const rows = pairCombinations(
-      lists,
-      lists.map(() => 0),
-    );
-    expect(rows.length).toBeLessThan(32);
-    for (const [a, first] of lists.entries()) {
-      for (const [b, second] of lists.slice(0, a).entries())
-        expect(new Set(rows.map((row) => `${row[a]} ${row[b]}`)).size).toBe(first.length * second.length);
-    }
   });
 
   it('has as many whole rounds as fit into a time', () => {

@@ -3,7 +3,6 @@ import { CommandError } from '@seatlog/runtime';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import type { Level } from '../runner/subject.ts';
-import { fullCombinations, pairCombinations, starCombinations } from './combinations.ts';
 import { type Matrix, MAX_ROUNDS } from './matrix.ts';
 import type { Dimension, Plan, PlannedAttempt, PlannedCell } from './plan.ts';
 import { defaultSettings, type Settings, type SettingValue } from './settings.ts';
@@ -23,7 +22,7 @@ export function createPlan(matrix: Matrix, level: Level, external: ExternalServi
   const cells = [...new Map(effective.map(toCell).map((cell) => [cell.cell, cell])).values()];
   const baseline = toCell(level.normalize(requested.baseline, external));
 
-  const isScript = ['drill', 'replay', 'derived', 'bench'].includes(matrix.level);
+  const isScript = ['drill', 'replay', 'derived'].includes(matrix.level);
   const ofWaiting = waitingFigures(matrix.level, effective);
   // Theory is the reference for simulated waiting, so a single round needs no measure of the noise.
   const hasTwin = !isScript && (matrix.repeats > 1 || (cells.length > 1 && ofWaiting.length === 0));
@@ -91,19 +90,17 @@ function requestedCells(matrix: Matrix, defaults: Settings): { all: readonly Set
     );
   }
   // An entry of `cells` that overrides the lists is the same for all their values.
-  const all = combinationsOf(matrix, centre).flatMap(settingsOf);
+  const all = combinationsOf(matrix).flatMap(settingsOf);
   return { all: [...new Map(all.map((settings) => [JSON.stringify(settings), settings])).values()], baseline };
 }
 
-function combinationsOf(matrix: Matrix, centre: readonly SettingValue[]): readonly SettingValue[][] {
-  const lists = matrix.lists.map(({ values }) => values);
-  const sizes = lists.map(({ length }) => length).toSorted((a, b) => b - a);
-  const factors = sizes.slice(0, { star: 1, pairs: 2, full: sizes.length }[matrix.plan]);
-  const minCells = factors.reduce((product, size) => product * size, matrix.cells.length);
-  if (minCells > MAX_CELLS) {
-    throw new CommandError(`${minCells} cells are more than ${MAX_CELLS}. Use fewer values, or --plan pairs or star.`);
-  }
-  return { full: fullCombinations, pairs: pairCombinations, star: starCombinations }[matrix.plan](lists, centre);
+function combinationsOf({ lists, cells }: Matrix): readonly SettingValue[][] {
+  const count = lists.reduce((product, { values }) => product * values.length, cells.length);
+  if (count > MAX_CELLS) throw new CommandError(`${count} cells are more than ${MAX_CELLS}. Use fewer values.`);
+  return lists.reduce<SettingValue[][]>(
+    (rows, { values }) => rows.flatMap((row) => values.map((value) => [...row, value])),
+    [[]],
+  );
 }
 
 function dimensionsOf({ lists, cells }: Matrix, effective: readonly Settings[]): readonly Dimension[] {

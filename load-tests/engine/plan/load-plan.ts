@@ -12,6 +12,7 @@ import {
 } from '@seatlog/runtime';
 import type { Curve, Stage } from '../generator/arrival-schedule.ts';
 import { FAN_STEPS } from '../run-folder/rehearsal.ts';
+import { MAX_BACKLOG_GROWTH } from '../statistics/hints.ts';
 
 export interface Threshold {
   readonly name: string;
@@ -42,7 +43,7 @@ export const SEARCH_THRESHOLDS: readonly Threshold[] = [
   { name: 'queuedShare', operator: '<', limit: 0.1 },
   { name: 'failedBuyerShare', operator: '<', limit: 0.01 },
   // The log accepts orders faster than the workers can confirm them, but not for ever.
-  { name: 'backlogGrowthShare', operator: '<', limit: 0.05 },
+  { name: 'backlogGrowthShare', operator: '<', limit: MAX_BACKLOG_GROWTH },
 ];
 
 /** A test that is ready later than this after its `startAt` does not start. */
@@ -68,9 +69,9 @@ export interface LoadPlan {
   readonly findsLimit?: boolean | undefined;
   /** Whether the rehearsal searches for the pace of the queue, and ends when it has found it. */
   readonly findsPace?: boolean | undefined;
-  /** A list goes on until it can answer, but at most this long. Without it, the list has exactly its repeats. */
+  /** A list goes on with short bursts for at most this long. Without it, the list has only its tests. */
   readonly compareForMs?: number | undefined;
-  /** The further time that a list gets while a value is about to win, and must do so again in a fresh shop. */
+  /** The further time that a list gets while a difference still has to show in a fresh shop. */
   readonly overtimeMs?: number | undefined;
   readonly thresholds: readonly Threshold[];
   /** How long the check from outside waits while no order ends. */

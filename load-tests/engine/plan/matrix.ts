@@ -49,7 +49,6 @@ const optionsSchema = z.object({
   level: choice(levels).default('broker'),
   question: z.string().max(500).optional(),
   asks: choice(['speed', 'correctness']).optional(),
-  plan: choice(['full', 'pairs', 'star']).default('full'),
   repeats: typed((text) => parseInteger(text, { min: 1, max: MAX_ROUNDS })).default(5),
   for: typed(String).optional(),
   seed: typed((text) => parseInteger(text, { min: 0, max: 2 ** 32 - 1 })).optional(),

@@ -16,7 +16,7 @@ import {
   quoted,
 } from '@seatlog/runtime';
 
-export const levels = ['broker', 'ticketing', 'drill', 'replay', 'storage', 'derived', 'bench'] as const;
+export const levels = ['broker', 'ticketing', 'drill', 'replay', 'storage', 'derived'] as const;
 export type LevelName = (typeof levels)[number];
 export type SettingValue = string | number;
 
@@ -94,7 +94,7 @@ const UNDER_LOAD = ['broker', 'ticketing', 'drill'] as const;
 export const settingDefinitions = {
   partitions: setting(UNDER_LOAD, 'partitions of the topic', integer(6, 1, 2000)),
   replicas: setting(BROKER, 'replication factor', integer(3, 1, 3)),
-  'min-isr': setting(BROKER, 'min.insync.replicas', integer(2, 1, 3)),
+  'min-isr': setting(BOTH, 'min.insync.replicas', integer(2, 1, 3)),
   durability: setting(UNDER_LOAD, 'where a record is when it is acknowledged', oneOf('page-cache', 'synced')),
 
   acks: setting(BOTH, 'replicas that acknowledge a record', acks()),
@@ -143,7 +143,7 @@ export const settingDefinitions = {
   ),
   injections: setting(['drill'], 'number of faults; 0 injects them for the duration', integer(0, 0, 100_000)),
   replay: setting(['replay'], 'script to replay', text('lost-acks1', 'the name of a replay')),
-  pace: setting(['replay'], 'factor for the waiting times of a replay', {
+  'time-factor': setting(['replay'], 'factor for the waiting times of a replay', {
     parse: (text) => parseNumber(text, { min: 0.1, max: 10 }),
     accepts: 'a number from 0.1 to 10',
     default: 1,
@@ -175,7 +175,7 @@ export const settingDefinitions = {
     'what buyers do',
     oneOf(
       'constant',
-      'spike',
+      'peak',
       'opening-rush',
       'hot-seat',
       'zipf',
@@ -183,7 +183,7 @@ export const settingDefinitions = {
       'abandoned-holds',
       'cancel-and-rebuy',
       'soak',
-      'crowd',
+      'queue',
       'queue-polls',
       'page',
       'fans',
@@ -194,7 +194,7 @@ export const settingDefinitions = {
     'mean time from the basket to the payment in the profile page, and from the seat map for fans, in ms',
     time('ms', 2000, 0, 180_000),
   ),
-  'queue-pace': setting(
+  pace: setting(
     TICKETING,
     'orders per second for which the shop admits buyers; with 0, the shop decides',
     integer(0, 0, 100_000),
@@ -229,8 +229,6 @@ export const settingDefinitions = {
     'its shares of declined, challenged, lost, errors, late-webhooks, doubled-webhooks and missing-webhooks, as in lost=0.05+challenged=0.1',
     text('none', 'shares joined by +'),
   ),
-
-  script: setting(['bench'], 'benchmark and its options', text('codec', 'the arguments of npm run bench')),
 } as const;
 
 export type SettingName = keyof typeof settingDefinitions;

@@ -7,6 +7,7 @@ import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
 import type { AdmissionPoint, FanCounts, Rehearsal } from './rehearsal.ts';
+import type { Members, SaleEvent } from './sale-facts.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
 export interface Counts {
@@ -105,43 +106,6 @@ export interface Failure {
   readonly explanation: string;
 }
 
-export interface Remedy {
-  readonly text: string;
-  /** Options of `seatlog load`. Empty if no setting helps. */
-  readonly flags: string;
-  /** What a test with these options should measure. `savedMs` is the decrease of its p50. */
-  readonly expected?: { readonly figure: 'confirmedPerSecond' | 'ratePerSecond' | 'savedMs'; readonly value: number };
-}
-
-export interface Cause {
-  readonly type:
-    | 'cpu'
-    | 'provider'
-    | 'gate'
-    | 'generator'
-    | 'slow'
-    | 'failure'
-    | 'worker'
-    | 'database'
-    | 'sold-out'
-    | 'none';
-  /** More exact than the type, such as `hot-key`. Runs of earlier releases lack it. */
-  readonly cause?: string;
-  /** A noun phrase. */
-  readonly text: string;
-  readonly remedy?: Remedy | undefined;
-  /** Whether the confirmations fell behind the accepted orders. */
-  readonly isBehind?: true;
-}
-
-/** Whether the brokers were out of service for a while, instead of slow. */
-export const isBrokerOutage = ({ cause = '' }: Cause): boolean =>
-  ['failover', 'no-leader', 'few-replicas', 'stuck-followers', 'late-acks'].includes(cause);
-
-export interface Bottleneck extends Cause {
-  readonly others?: readonly Cause[];
-}
-
 export interface Unfinished {
   /** Orders in the log that no worker has read. null if the check could not see the log. */
   readonly waiting: number | null;
@@ -166,8 +130,8 @@ export interface Measurement {
   readonly saturated?: boolean;
   /** Of a sale: whether the machine, or a process that can use only one core, was at its CPU limit. */
   readonly wasCpuFull?: boolean;
-  /** Of a sale: some figures for each of its successive parts. */
-  readonly parts?: Readonly<Record<string, readonly number[]>>;
+  /** Of a sale: the cores that each process used in its busiest seconds. */
+  readonly peakCores?: Readonly<Record<string, number>>;
   /** p99 of the time by which the generator noticed arrivals late. */
   readonly generatorDelayP99Ms?: number;
   readonly fault?: FaultRecord;
@@ -175,7 +139,8 @@ export interface Measurement {
   readonly failures?: readonly Failure[];
   /** The same for the buyers who gave up, whose requests need not have failed. Runs of earlier releases lack it. */
   readonly buyerFailures?: readonly Failure[];
-  readonly bottleneck?: Bottleneck;
+  readonly members?: Members;
+  readonly timeline?: readonly SaleEvent[];
   readonly rehearsal?: Rehearsal | undefined;
   readonly stages?: readonly OrderStage[];
   readonly confirmations?: readonly ConfirmationPoint[] | undefined;
@@ -273,7 +238,7 @@ export interface Capacity {
   readonly steps: readonly CapacityStep[];
 }
 
-/** A short load on the warm shop of one value of a list. */
+/** The turn of one value of a list, in which its warm shop gets a short burst of buyers. */
 export interface Turn extends Pick<PlannedAttempt, 'round' | 'cell'> {
   readonly figures: Readonly<Record<string, number>>;
   /** Since the start of the run. A turn ends when its shop is idle again. */

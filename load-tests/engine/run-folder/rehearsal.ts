@@ -86,11 +86,26 @@ export interface StepErrors {
   readonly explanation: string;
 }
 
-export interface Pace {
-  readonly setBy: 'fans' | 'queue' | 'provider' | 'api' | 'workers' | 'brokers' | 'generator';
-  /** A sentence. */
-  readonly text: string;
+/** One thing on which fans spent their time. */
+export interface FanTime {
+  readonly name: string;
+  /** Over all fans. */
+  readonly meanMs: number;
 }
+
+/** What the booking API reports as the limit of a queue's pace, in words. */
+export const QUEUE_LIMITS: Readonly<Record<string, string>> = {
+  growth: 'the automatic pace',
+  setting: 'the pace that was set',
+  operator: "the operator's limit or pause",
+  api: 'requests that waited for the API',
+  workers: 'the workers',
+  'first-orders': 'the wait for the first orders',
+  arrivals: 'a rush of arrivals',
+  provider: 'the payment provider',
+  seats: 'the free seats',
+  shoppers: 'WAITING_ROOM_MAX_SHOPPERS',
+};
 
 /** One of several events that were on sale together. */
 export interface RehearsedDate {
@@ -112,7 +127,7 @@ export interface Rehearsal {
   readonly gaveUpBecause: string | null;
   /** Only with several dates. The most popular one comes first. */
   readonly dates?: readonly RehearsedDate[];
-  readonly pace?: Pace;
+  readonly time?: readonly FanTime[];
   /** Only with `--pace find`. */
   readonly foundPace?: FoundPace | undefined;
 }

@@ -9,7 +9,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { versionProblem } from '@seatlog/booking';
 import { layoutDirectory, lockHolder } from '@seatlog/local-stack';
 import { CommandError, errorMessage, readTextFile } from '@seatlog/runtime';
@@ -65,7 +65,8 @@ export class RunFolder {
     const { version, ...plan } = { ...(this.#json('plan.json') as Plan & { readonly version?: unknown }) };
     const problem = versionProblem(`The run ${this.path}`, version, RUN_VERSION);
     if (problem !== null) throw new CommandError(problem);
-    if (!Array.isArray(plan.order)) throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
+    if (!Array.isArray(plan.order))
+      throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
     const cells = plan.cells.map((cell) => ({ ...cell, settings: { ...defaultSettings, ...cell.settings } }));
     return { ...plan, cells };
   }
@@ -107,6 +108,7 @@ export class RunFolder {
 
   write(file: string, text: string): void {
     const path = join(this.path, file);
+    mkdirSync(dirname(path), { recursive: true });
     writeFileSync(`${path}.part`, text);
     renameSync(`${path}.part`, path);
   }

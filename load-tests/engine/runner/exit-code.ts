@@ -1,3 +1,4 @@
+import type { Run } from '../run-folder/attempt.ts';
 import {
   cellsWithoutEffect,
   type LoadOutcome,
@@ -33,7 +34,7 @@ const loadExitCodes: Readonly<Record<LoadOutcome, number>> = {
 };
 
 /** Every repeat must pass. */
-function loadExitCode(summary: RunSummary): number {
+export function loadExitCode(summary: Run): number {
   const { load } = summary.plan;
   const attempt = mainAttempt(summary);
   if (load === undefined || attempt === undefined) return ExitCode.NO_RESULT;

@@ -3,8 +3,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLock, lockHolder, tryLock } from '@seatlog/local-stack';
-import { CommandError } from '@seatlog/runtime';
+import { CommandError, systemSleep } from '@seatlog/runtime';
 import type { RunFolder } from '../run-folder/run-folder.ts';
+
+const POLL_MS = 500;
 
 const lockFile = (): string => join(tmpdir(), 'seatlog-lab.lock');
 const nameFile = (): string => join(tmpdir(), 'seatlog-lab.run');
@@ -15,28 +17,32 @@ export function activeRun(): { readonly run: string; readonly pid: number } | nu
   return { run: existsSync(nameFile()) ? readFileSync(nameFile(), 'utf8') : 'unknown', pid };
 }
 
-/** Call it before you create a run folder, so that a rejected run leaves nothing behind. */
-export function checkMachineIsFree(): void {
-  const active = activeRun();
-  if (active !== null) throw machineIsBusy(active.run, active.pid);
+/** Keeps a second process from executing the same run. */
+export function lockFolder(folder: RunFolder): Disposable {
+  const lock = tryLock(folder.lockFile);
+  if (!isLock(lock)) throw new CommandError(`The run ${folder.id} is already running, in process ${lock.holder}.`);
+  return { [Symbol.dispose]: () => lock.release() };
 }
 
-/** A load test of a running shop only locks its folder, so that shards can share a machine. */
-export function lockMachine(folder: RunFolder): Disposable {
-  using locks = new DisposableStack();
-  const hasTarget = folder.plan().load?.target !== undefined;
-  for (const file of hasTarget ? [folder.lockFile] : [folder.lockFile, lockFile()]) {
-    const lock = tryLock(file);
-    if (!isLock(lock)) throw machineIsBusy(activeRun()?.run ?? folder.id, lock.holder);
-    locks.defer(() => lock.release());
+/** Waits until no other run uses the machine, and calls `onWait` once for each run that it waits for. */
+export async function lockMachine(
+  name: string,
+  signal: AbortSignal,
+  onWait: (message: string) => void,
+): Promise<Disposable> {
+  let lock = tryLock(lockFile());
+  for (let announced = 0; !isLock(lock); lock = tryLock(lockFile())) {
+    if (lock.holder !== announced)
+      onWait(
+        `waiting for the run ${activeRun()?.run ?? 'unknown'} (process ${lock.holder}), which is using this machine`,
+      );
+    announced = lock.holder;
+    await systemSleep(POLL_MS, signal);
   }
-  if (hasTarget) return locks.move();
+  using locks = new DisposableStack();
+  locks.adopt(lock, (held) => held.release());
   rmSync(nameFile(), { force: true });
-  writeFileSync(nameFile(), folder.id, { flag: 'wx' });
+  writeFileSync(nameFile(), name, { flag: 'wx' });
   locks.defer(() => rmSync(nameFile(), { force: true }));
   return locks.move();
-}
-
-function machineIsBusy(run: string, pid: number): CommandError {
-  return new CommandError(`The run ${run} is using this machine. Wait for it, or interrupt it with: kill -INT ${pid}`);
 }

@@ -11,7 +11,7 @@ import { parseMatrix } from '../plan/matrix.ts';
 import type { Settings } from '../plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../run-folder/attempt.ts';
 import { RunFolder } from '../run-folder/run-folder.ts';
-import { rankValues } from '../statistics/rank-values.ts';
+import { compareValues } from '../statistics/compare-values.ts';
 import { outcome, syntheticList } from '../testing/synthetic-run.ts';
 import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
@@ -110,10 +110,10 @@ describe('the runner', () => {
   });
 
   it.each([
-    [Infinity, 0, { answer: 'better', rounds: 10, shops: 2 }, [7, 7]],
-    [2, 130, { answer: 'undecided', rounds: 0 }, [1, 0]],
-    [14, 130, { answer: 'undecided', rounds: 4 }, [7, 0]],
-    [30, 130, { answer: 'undecided', rounds: 5, shops: 1 }, [7, 7]],
+    [Infinity, 0, 'better', [7, 7]],
+    [2, 130, undefined, [1, 0]],
+    [14, 130, 'undecided', [7, 0]],
+    [30, 130, 'undecided', [7, 7]],
   ] as const)(
     'gives a winner fresh shops; Ctrl-C in step %d exits with %d',
     async (last, code, answer, [first, second]) => {
@@ -131,17 +131,21 @@ describe('the runner', () => {
       expect(steps.join(' ')).toBe(
         `${'1 2 '.repeat(first)}stop stop${second > 0 ? ` ${'2 1 '.repeat(second)}stop stop` : ''}`,
       );
-      expect(rankValues(folder.read())).toMatchObject(answer);
+      expect(compareValues(folder.read())[0]?.changes.find(({ name }) => name === 'ratePerSecond')?.answer).toBe(
+        answer,
+      );
     },
   );
 
-  it('allows one run per machine', async () => {
-    const first = createRun({});
-    using _lock = lockMachine(first);
-    expect([first.state(), activeRun()]).toEqual(['running', { run: first.id, pid: process.pid }]);
-    await expect(run(RunFolder.create(first.plan(), join(first.path, '..')))).rejects.toThrow(
-      `The run ${first.id} is using`,
-    );
+  it('lets a second run wait until the machine is free', async () => {
+    const second = createRun({});
+    const lock = await lockMachine('first', new AbortController().signal, () => undefined);
+    const running = run(second);
+    await expect.poll(() => JSON.stringify(second.events())).toContain('waiting for the run first');
+    expect([second.read().attempts, activeRun()]).toEqual([[], { run: 'first', pid: process.pid }]);
+    lock[Symbol.dispose]();
+    await running;
+    expect(second.state()).toBe('finished');
   });
 
   // On a large machine, two busy processes are less than a tenth of it.

@@ -19,10 +19,10 @@ import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { commonRate, findCapacity, warmUp } from './load-steps.ts';
-import { lockMachine } from './machine-lock.ts';
+import { lockFolder, lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
 import type { Level, Subject, Trial } from './subject.ts';
-import { nextRound, takeTurns } from './take-turns.ts';
+import { takeTurns } from './take-turns.ts';
 
 const MAX_CONSECUTIVE_FAILURES = 3;
 const CAPACITY_STEP_SECONDS = 2;
@@ -40,13 +40,11 @@ export interface RunOptions {
   readonly level: Level;
   /** Called after each round and at the end, with the attempts so far in the folder. */
   readonly writeReports: (folder: RunFolder) => Promise<unknown>;
-  /** Describes the state of a list for the progress. */
-  readonly answerSoFar: (run: Run) => string;
 }
 
 /** Returns the exit code. */
 export async function executeRun(folder: RunFolder, options: RunOptions): Promise<number> {
-  using _lock = lockMachine(folder);
+  using _lock = lockFolder(folder);
   return await new Runner(folder, options).run();
 }
 
@@ -60,14 +58,12 @@ class Runner {
   readonly #otherFingerprint: Fingerprint | null;
   readonly #appendEvent: (body: LabEventBody) => LabEvent;
   readonly #abandoning = new AbortController();
-  readonly #startedAt = performance.now();
   /** By their data directories. There is only one, unless the cells take turns. */
   readonly #subjects = new Map<string, Subject>();
   /** The trials that stay open for their turns, by cell. */
   readonly #warmTrials = new Map<string, Trial>();
   readonly #takesTurns: boolean;
-  /** The order of the plan, and the rounds that a list has added. */
-  readonly #order: PlannedAttempt[];
+  #startedAt = 0;
   #replacements = 0;
   #isSelling = false;
   #hasEnded = false;
@@ -84,9 +80,7 @@ class Runner {
     this.#folder = folder;
     this.#options = options;
     this.#plan = plan;
-    this.#order = [...plan.order];
-    this.#takesTurns =
-      plan.load?.compareForMs !== undefined && attempts.length === 0 && options.level.takesTurns?.(plan) === true;
+    this.#takesTurns = plan.load?.compareForMs !== undefined && attempts.length === 0;
     this.#attempts = [...attempts];
     this.#capacities = [...capacities];
     this.#dataDirectory =
@@ -125,17 +119,20 @@ class Runner {
   }
 
   async #measureAll(): Promise<void> {
+    const onWait = (message: string): void => this.#emit({ type: 'progress', message });
+    // A load test of a running shop does not lock the machine, so that shards can share one.
+    using _lock = this.#plan.load?.target ? null : await lockMachine(this.#folder.id, this.#options.signal, onWait);
+    this.#startedAt = performance.now();
     for (const directory of new Set(this.#plan.cells.map(({ cell }) => this.#directoryOf(cell)))) {
       await endOrphans(directory);
       wipeDataDirectory(directory);
     }
     await using _subjects = { [Symbol.asyncDispose]: () => this.#stopSubjects() };
     await this.#findCapacities();
-    const isResumed = this.#attempts.length > 0;
     await this.#measureRounds();
-    if (this.#plan.load?.compareForMs === undefined || isResumed) return;
+    if (!this.#takesTurns) return;
     try {
-      await (this.#takesTurns ? this.#takeTurns() : this.#addRounds());
+      await this.#takeTurns();
     } finally {
       if (this.#options.signal.aborted)
         this.#folder.write('turns.json', JSON.stringify({ turns: this.#folder.read().turns, isStopped: true }));
@@ -158,8 +155,8 @@ class Runner {
         return abortable(turn, this.#options.signal);
       },
       replaceShops: (cells) => this.#replaceShops(cells),
-      onWarmUp: (turns) => save(turns, 'warming the shops up for their turns'),
-      onRound: (turns) => save(turns, this.#options.answerSoFar({ ...run, turns })),
+      onWarmUp: (turns) => save(turns, 'warming the shops up for their bursts'),
+      onRound: (turns) => save(turns, `burst ${turns.at(-1)?.round} of each value`),
     });
   }
 
@@ -174,15 +171,6 @@ class Runner {
         const offerSecond = trial.offer?.bind(trial, Number(settings.rate), 1, 'warm-up');
         if (offerSecond !== undefined) await warmUp(offerSecond, settings['warm-up'], false);
       });
-    }
-  }
-
-  async #addRounds(): Promise<void> {
-    for (;;) {
-      const round = nextRound(this.#folder.read(), performance.now() - this.#startedAt);
-      if (round.length === 0) return;
-      this.#order.push(...round);
-      await this.#measureRounds();
     }
   }
 
@@ -229,8 +217,6 @@ class Runner {
       if (this.#remaining()[0]?.round !== planned.round) {
         await this.#options.writeReports(this.#folder);
         this.#emit({ type: 'round-ended', round: planned.round });
-        if (this.#plan.load !== undefined && this.#plan.cells.length > 1 && !this.#takesTurns)
-          this.#emit({ type: 'progress', message: this.#options.answerSoFar(this.#folder.read()) });
       }
     }
   }
@@ -349,7 +335,7 @@ class Runner {
   }
 
   #remaining(): readonly PlannedAttempt[] {
-    return remainingAttempts({ plan: { ...this.#plan, order: this.#order }, attempts: this.#attempts });
+    return remainingAttempts({ plan: this.#plan, attempts: this.#attempts });
   }
 
   #settingsOf({ cell }: Pick<PlannedAttempt, 'cell'>): Settings {

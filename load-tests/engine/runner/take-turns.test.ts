@@ -1,12 +1,12 @@
 // @module-tag long
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { CONFIDENCE } from '@seatlog/view-contracts/noise';
+import { CONFIDENCE, differs } from '@seatlog/view-contracts/noise';
 import { describe, expect, it } from 'vitest';
-import type { Run, Turn } from '../run-folder/attempt.ts';
+import type { Turn } from '../run-folder/attempt.ts';
 import { normal } from '../statistics/difference.ts';
-import { type Ranking, rankValues } from '../statistics/rank-values.ts';
+import { compareValues, isOpen, type Pair } from '../statistics/compare-values.ts';
 import { syntheticList } from '../testing/synthetic-run.ts';
-import { nextRound, takeTurns } from './take-turns.ts';
+import { takeTurns } from './take-turns.ts';
 
 /** In ms. Stopping and starting a shop takes most of the time of its test. */
 const FAST = { test: 27_000, start: 15_000, turn: 2500 };
@@ -26,7 +26,12 @@ const DRIFTING: Machine = { drift: 0.25, turn: 0.06, shop: 0.06 };
 const SMALL: Machine = { ...DRIFTING, turn: 0.1, isSlow: true };
 const DISTURBED: Machine = { ...DRIFTING, turn: 0.15, neighbour: true };
 
-type Result = Ranking & { readonly isOvertime: boolean };
+interface Result {
+  readonly pairs: readonly Pair[];
+  readonly answer: 'better' | 'same' | 'undecided';
+  readonly shops: number;
+  readonly isOvertime: boolean;
+}
 
 /** `speeds` has the true speed of each value. */
 async function compare(
@@ -35,7 +40,7 @@ async function compare(
   random: SeededRandom,
   { firstSpeeds = [], forMs }: { firstSpeeds?: number[]; forMs?: number | undefined } = {},
 ): Promise<Result> {
-  const list = syntheticList({ partitions: speeds.map((_, index) => index + 1) }, () => ({ wasCpuFull: true }));
+  const list = syntheticList({ partitions: speeds.map((_, index) => index + 1) });
   const load = { ...list.plan.load!, ...(forMs && { compareForMs: forMs, overtimeMs: 0 }) };
   const [run, times] = [{ ...list, plan: { ...list.plan, load } }, machine.isSlow ? SLOW : FAST];
   const noise = (deviation: number): number => Math.exp(deviation * normal(random));
@@ -61,19 +66,27 @@ async function compare(
     },
   });
   expect(ms).toBeLessThanOrEqual(load.compareForMs! + load.overtimeMs!);
-  return { ...rankValues({ ...run, turns })!, isOvertime: ms > load.compareForMs! };
+  const pairs = compareValues({ ...run, turns });
+  const answer = pairs.some(({ changes }) => changes.some(differs))
+    ? 'better'
+    : pairs.some(isOpen)
+      ? 'undecided'
+      : 'same';
+  return { pairs, answer, shops: turns.at(-1)?.shop ?? 0, isOvertime: ms > load.compareForMs! };
 }
 
-/** Returns the shares of many comparisons. `covered` is for those whose reported interval contains the true ratio. */
+/** Returns the shares of many comparisons. `covered` is for those whose reported intervals all contain the true ratio. */
 async function sharesOf(speeds: readonly number[], machine: Machine, forMs?: number) {
   const [random, count] = [new SeededRandom(1), speeds.length > 2 || forMs ? 60 : 300];
   const counts = { better: 0, same: 0, undecided: 0, covered: 0, overtime: 0 };
   for (let index = 0; index < count; index += 1) {
-    const { answer, shown, isOvertime } = await compare(speeds, machine, random, { forMs });
-    const ratio = speeds[shown.to.settings.partitions - 1]! / speeds[shown.from.settings.partitions - 1]!;
-    const [low, high] = shown.deciding.interval!;
+    const { answer, pairs, isOvertime } = await compare(speeds, machine, random, { forMs });
+    const covers = ({ to, changes }: Pair): boolean => {
+      const ratio = speeds[to.settings.partitions - 1]! / speeds[0]!;
+      return changes.every(({ interval }) => interval![0] <= ratio && ratio <= interval![1]);
+    };
     counts[answer] += 1;
-    if (low <= ratio && ratio <= high) counts.covered += 1;
+    if (pairs.every(covers)) counts.covered += 1;
     if (isOvertime) counts.overtime += 1;
   }
   return (name: keyof typeof counts): number => counts[name] / count;
@@ -109,7 +122,7 @@ describe('L20 values that take turns in lucky and unlucky shops, on a machine wh
 
   it('are not judged by the first turns, in which one shop is still cold', async () => {
     const ranking = await compare([1, 1], STEADY, new SeededRandom(1), { firstSpeeds: [0.5, 1, 0.7, 1] });
-    expect(ranking).toMatchObject({ answer: 'same', rounds: 5, shops: 1 });
+    expect(ranking).toMatchObject({ answer: 'same', pairs: [{ samples: 5 }], shops: 1 });
   });
 
   it('have no winner because one shop was slow in all its turns', async () => {
@@ -125,14 +138,4 @@ describe('L20 values that take turns in lucky and unlucky shops, on a machine wh
     expect(share('better')).toBeGreaterThan(0.9);
     expect(share('covered')).toBeGreaterThanOrEqual(CONFIDENCE);
   });
-});
-
-it('whole tests are repeated in reverse order, but only if three rounds fit and --repeats is not set', () => {
-  const run = syntheticList({ partitions: [1, 2] }, () => ({ wasCpuFull: true }));
-  const withRepeats: Run = { ...run, plan: { ...run.plan, load: { thresholds: [], settleMs: 0 } } };
-  expect(nextRound(run, 50_000).map(({ round, cell }) => `${round} ${cell}`)).toEqual([
-    '2 partitions=2',
-    '2 partitions=1',
-  ]);
-  expect([nextRound(run, 60_000), nextRound(withRepeats, 1)]).toEqual([[], []]);
 });

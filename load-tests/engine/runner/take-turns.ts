@@ -1,14 +1,14 @@
-/** After the first test of each value, a list goes on until it can answer or its time is up. */
-import { MIN_ROUNDS, MIN_SAMPLES, MIN_SHOPS } from '@seatlog/view-contracts/noise';
-import type { Plan, PlannedAttempt } from '../plan/plan.ts';
+/** After the test of each value, their shops take turns with short bursts, until the intervals are clear or the time is up. */
+import { MIN_ROUNDS, MIN_SHOPS } from '@seatlog/view-contracts/noise';
+import type { Plan } from '../plan/plan.ts';
 import { ROUNDS_PER_SHOP } from '../plan/turn-plan.ts';
 import type { Run, Turn } from '../run-folder/attempt.ts';
+import { compareValues, isOpen } from '../statistics/compare-values.ts';
 import { outcomeOf } from '../statistics/load-figures.ts';
 import { median } from '../statistics/median.ts';
-import { rankValues } from '../statistics/rank-values.ts';
 import { sum } from '../statistics/sum.ts';
 
-/** The limit for the rounds of whole tests, and for those in the same shops. */
+/** In the same shops. */
 const MAX_ROUNDS = 100;
 const MAX_SHOPS = 20;
 /** These rounds do not count. The shop that started first has rested longest, and is much slower in them. */
@@ -29,10 +29,9 @@ export interface TurnPorts {
   onRound(turns: readonly Turn[]): void;
 }
 
-/** Every second round is reversed, so that a steady drift of the machine favours no value. */
-function orderOf({ order }: Plan, round: number): PlannedAttempt[] {
-  const cells = round % 2 === 0 ? order.toReversed() : order;
-  return cells.map((planned, index) => ({ ...planned, round, place: index + 1 }));
+/** The order is reversed for every second set of shops, because the shop that starts first tends to stay the slowest. */
+function cellsOf({ order }: Plan, shop: number): string[] {
+  return (shop % 2 === 0 ? order.toReversed() : order).map(({ cell }) => cell);
 }
 
 /** Damage matters more than speed, so it ends the comparison. */
@@ -47,8 +46,7 @@ export async function takeTurns(run: Run, ports: TurnPorts): Promise<void> {
   const startMs = START_SHARE * (ports.elapsedMs() - 1000 * sum(run.attempts.map(({ seconds }) => seconds)));
   const turns: Turn[] = [];
   for (let shop = 1; shop <= MAX_SHOPS; shop += 1) {
-    // The order is reversed each time, because the shop that starts first tends to stay the slowest.
-    const cells = orderOf(run.plan, shop).map(({ cell }) => cell);
+    const cells = cellsOf(run.plan, shop);
     if (shop > 1) await ports.replaceShops(cells);
     ports.onWarmUp(turns);
     const durations: number[] = [];
@@ -95,21 +93,13 @@ interface Progress {
 }
 
 function nextStep(run: Run, { shop, rounds, elapsedMs, roundMs, startMs }: Progress): Step {
-  const open = rankValues(run)?.open;
-  if (open === undefined || rounds === MAX_ROUNDS) return 'end';
+  const open = compareValues(run).filter(isOpen);
+  if ((rounds > 0 && open.length === 0) || rounds === MAX_ROUNDS) return 'end';
   const { compareForMs = 0, overtimeMs = 0 } = run.plan.load ?? {};
-  const { isAhead } = open.deciding;
+  const isAhead = open.some(({ changes }) => changes.some((change) => change.isAhead));
   const leftMs = compareForMs + (isAhead ? overtimeMs : 0) - elapsedMs;
   const areShopsDone = rounds >= (isAhead && shop < MIN_SHOPS ? MIN_ROUNDS : ROUNDS_PER_SHOP);
   if (areShopsDone && startMs + (WARM_UP_ROUNDS + MIN_ROUNDS) * roundMs <= leftMs) return 'fresh-shops';
   // Overtime is of no use to a value that cannot get its second shop.
   return roundMs <= (areShopsDone && shop < MIN_SHOPS ? compareForMs - elapsedMs : leftMs) ? 'round' : 'end';
-}
-
-/** Returns another round of whole tests, for values that cannot take short turns. Empty if the comparison is over. */
-export function nextRound(run: Run, elapsedMs: number): readonly PlannedAttempt[] {
-  const ranking = mayGoOn(run) ? rankValues(run) : null;
-  if (ranking?.open === undefined || ranking.rounds >= MAX_ROUNDS) return [];
-  const endMs = (elapsedMs / ranking.rounds) * Math.max(MIN_SAMPLES, ranking.rounds + 1);
-  return endMs > (run.plan.load?.compareForMs ?? 0) ? [] : orderOf(run.plan, ranking.rounds + 1);
 }

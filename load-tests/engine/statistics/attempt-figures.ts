@@ -23,9 +23,6 @@ export function ackedPerSecond({ counts, seconds, figures }: Pick<Attempt, 'coun
 /** Above this growth of the backlog, the workers set the pace. They then confirm in bursts, so their rate is smoothed. */
 export const OVERLOAD_SHARE = 0.1;
 
-export const isConfirmedRateSmoothed = ({ figures }: Pick<Attempt, 'figures'>): boolean =>
-  (figures['backlogGrowthShare'] ?? 0) > OVERLOAD_SHARE;
-
 const readers: Readonly<Record<string, (attempt: Attempt) => number | null | undefined>> = {
   offeredPerSecond: ({ counts, seconds, rate }) =>
     counts.offered > 0 && rate !== 'max' ? counts.offered / seconds : null,
@@ -62,16 +59,11 @@ export function figureOf(attempt: Attempt, name: string): number | undefined {
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined;
 }
 
-/** The figures of a benchmark script are named by their path in its result. Their units are unknown. */
-export function isFromBenchmark(name: string): boolean {
-  return name.startsWith('/');
-}
-
 export function isLatency(name: string): boolean {
   return /p\d+Ms$/i.test(name);
 }
 
 /** Returns whether noise distorts the figure. Counts and sizes are valid on a busy machine as well. */
 export function isSpeed(name: string): boolean {
-  return isFromBenchmark(name) || /Ms|Micros|PerSecond|Lag$/.test(name);
+  return /Ms|Micros|PerSecond|Lag$/.test(name);
 }

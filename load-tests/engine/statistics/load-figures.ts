@@ -1,9 +1,11 @@
 /** The figures and thresholds of a load test. Unlike an experiment, it has latencies however few or slow the orders were. */
+import type { OrderStage } from '@seatlog/contracts';
 import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
 import type { Attempt, Run } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
 import { ackedPerSecond, figureOf } from './attempt-figures.ts';
 import type { Cell } from './cell.ts';
+import { mostSoldMsOf } from './most-sold.ts';
 import { sum } from './sum.ts';
 
 type Load = Pick<Attempt, 'counts' | 'latencyMs' | 'failures' | 'figures' | 'seconds'>;
@@ -66,9 +68,32 @@ export function judgeThresholds(thresholds: readonly Threshold[], load: Load | A
   });
 }
 
+export const stageFigure = (stage: OrderStage): string => `${stage.id}StageMs`;
+
+/** Known only for a whole test. */
+const testReaders = {
+  limitPerSecond: (attempt) => attempt.steps && (limitOf(attempt).held?.offeredPerSecond ?? 0),
+  mostSoldMs: mostSoldMsOf,
+  buyers: ({ counts }) => counts.offered,
+  takenSeats: ({ counts, figures }) =>
+    Math.max(0, (counts.refused['SEAT_TAKEN'] ?? 0) - (figures['soldOutBuyers'] ?? 0)),
+  // The shop reports a failure of the provider as a decline too.
+  declinedCards: ({ counts, failures }) =>
+    Math.max(
+      0,
+      (counts.refused['PAYMENT_DECLINED'] ?? 0) -
+        (failures?.find((one) => one.reason === 'PAYMENT_FAILED')?.count ?? 0),
+    ),
+  cpuMsPerOrder: ({ cpuMsPerThousand }) =>
+    sum(Object.values({ ...cpuMsPerThousand, generator: 0 })) / 1000 || undefined,
+} satisfies Readonly<Record<string, (attempt: Attempt) => number | undefined>>;
+
 export function valueOf(name: string, load: Load | Attempt): number | undefined {
   if (Object.hasOwn(loadReaders, name)) return loadReaders[name as keyof typeof loadReaders](load);
-  return 'verdict' in load ? (load.verdict[name as VerdictName]?.found ?? figureOf(load, name)) : undefined;
+  if (!('verdict' in load)) return undefined;
+  if (Object.hasOwn(testReaders, name)) return testReaders[name as keyof typeof testReaders](load);
+  const stage = load.stages?.find((one) => stageFigure(one) === name);
+  return stage?.typicalMs ?? load.verdict[name as VerdictName]?.found ?? figureOf(load, name);
 }
 
 /** The highest step that held, and the lowest one above it, which did not. */

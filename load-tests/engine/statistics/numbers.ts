@@ -1,5 +1,4 @@
 /** Number formats that verdicts and reports share. */
-import { isFromBenchmark } from './attempt-figures.ts';
 
 /** Rounds to three significant digits, but keeps all digits before the point. */
 export function formatNumber(value: number): string {
@@ -8,7 +7,6 @@ export function formatNumber(value: number): string {
 }
 
 export function unitOf(name: string, magnitude: number): readonly [unit: string, factor: number] {
-  if (isFromBenchmark(name)) return ['', 1];
   if (name.includes('Ms')) return magnitude >= 1000 && name.endsWith('Ms') ? [' s', 0.001] : [' ms', 1];
   if (name.includes('Micros')) return [' µs', 1];
   if (name.endsWith('PerSecond')) return ['/s', 1];

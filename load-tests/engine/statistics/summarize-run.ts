@@ -42,7 +42,7 @@ export function summarizeRun(run: Run, options: SummaryOptions = {}): RunSummary
     .map((name) => new FigureSamples(name, quiet, plan.baseline).twinDistances)
     .find((distances) => distances.length > 0);
   const grade = gradeRun(run, twinDistances ?? []);
-  const showAnyway = options.showAnyway === true || plan.order.length === 1 || plan.load !== undefined;
+  const showAnyway = options.showAnyway === true || plan.order.length === 1;
   const timedAttempts = grade.name !== 'worthless' ? quiet : showAnyway ? current : [];
 
   const ofWaiting = waitingFiguresOf(plan);

@@ -1,6 +1,5 @@
 /** Invents runs, for tests of statistics and reports. */
 import type { Dimension, PlannedAttempt } from '../plan/plan.ts';
-import { fullCombinations } from '../plan/combinations.ts';
 import { defaultSettings, type Settings, type SettingValue } from '../plan/settings.ts';
 import type { Attempt, MachineNoise, Run } from '../run-folder/attempt.ts';
 import type { Expectation, Outcome } from '../verdict.ts';
@@ -66,8 +65,11 @@ export function syntheticRun(
   rounds = 5,
 ): Run {
   const dimensions = Object.entries(matrix).map(([name, values]) => ({ name, values }) as Dimension);
-  const cells = fullCombinations(dimensions.map(({ name, values }) => values.map((value) => ({ [name]: value }))))
-    .map((row): Settings => Object.assign({}, defaultSettings, ...row))
+  const cells = dimensions
+    .reduce<Settings[]>(
+      (rows, { name, values }) => rows.flatMap((row) => values.map((value) => ({ ...row, [name]: value }))),
+      [defaultSettings],
+    )
     .map((settings) => ({ cell: dimensions.map(({ name }) => `${name}=${settings[name]}`).join(), settings }));
   const attempts = Array.from({ length: rounds }, (_, index) => index + 1).flatMap((round) =>
     [...cells, cells[0]!].map(({ cell, settings }, index): Attempt => {

@@ -54,7 +54,7 @@ it('L23 a sale holds the followers for a time, and kills the leader afterwards',
   ]);
 });
 
-it.each(['fans', 'page', 'crowd'])('with the profile %s, faults can come after the arrivals', (profile) => {
+it.each(['fans', 'page', 'queue'])('with the profile %s, faults can come after the arrivals', (profile) => {
   const settings = level.normalize(settingsWith({ profile, fault: 'kill-leader@14s+kill-worker:3@2m' }), {});
   expect(saleFaults(settings).map(({ atMs }) => atMs)).toEqual([14_000, 120_000, 122_500, 125_000]);
 });

@@ -17,6 +17,7 @@ import {
   sharesShop,
   shortTimeoutsOf,
   takesTurns,
+  changesMinIsr,
   WARM_UP_SHARE,
 } from './shop/sale-stack.ts';
 import type { SaleShops } from './shop/sale-shops.ts';
@@ -120,7 +121,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     provider: crowd === 'on' && external.databaseUrl === undefined ? 'simulated' : providerOf(requested),
     web: crowd === 'on' ? 'on' : requested.web,
     replicas: brokers,
-    'min-isr': Math.max(1, brokers - 1),
+    'min-isr': Math.min(requested['min-isr'], brokers),
     mode: guards === 'all' ? requested.mode : 'sync',
     seats: profile === 'hot-seat' ? 1 : requested.seats,
   };
@@ -141,7 +142,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   }
   if (rate === 'max' || rate === 0)
     throw new CommandError('Buyers arrive at a fixed rate. Use --rate auto, or a number above 0.');
-  if (rate === 'auto' && (profile === 'crowd' || profile === 'fans')) {
+  if (rate === 'auto' && (profile === 'queue' || profile === 'fans')) {
     throw new CommandError('The waiting room hides the capacity that --rate auto searches for. Use a number.');
   }
   if (rate !== 'auto' && rate * (seconds + settings['warm-up'] * WARM_UP_SHARE) > MAX_BUYERS) {
@@ -161,8 +162,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
 }
 
 function checkPace(settings: Settings): void {
-  if (settings['queue-pace'] > 0 && !profiles[settings.profile].queues)
-    throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or crowd.');
+  if (settings.pace > 0 && !profiles[settings.profile].queues)
+    throw new CommandError('A pace needs buyers who wait in a queue. Use --fans, or --profile fans, page or queue.');
 }
 
 function checkDates({ dates, profile, seats }: Settings): void {
@@ -182,6 +183,7 @@ function checkExternal(settings: Settings, external: ExternalServices): void {
       (fault('broker') ||
         configs[0] ||
         (settings['replica-distance'] > 0 && '--replica-distance') ||
+        (changesMinIsr(settings) && '--min-isr') ||
         (settings.durability === 'synced' && '--durability synced')),
     // Rows without events, or with payments at a provider that is gone, would fail every later audit of that database.
     DATABASE_URL:
@@ -214,8 +216,10 @@ function notes(cells: readonly Settings[]): readonly string[] {
   const proxies =
     needs(cells, 'proxies') &&
     'All traffic goes through proxies, so the speeds cannot be compared with those of other runs.';
-  const sharing =
-    sharesShop(cells) &&
-    'The cells take turns in one shop. Those with fewer partitions than its topic use only the first ones.';
+  const ofPartitions =
+    new Set(cells.map(({ partitions }) => partitions)).size > 1
+      ? ' Fewer partitions are the first ones of its topic.'
+      : '';
+  const sharing = sharesShop(cells) && `The tests ran one after the other in one shop.${ofPartitions}`;
   return [...new Set([...all, proxies, sharing])].filter((note) => note !== false);
 }

@@ -16,7 +16,7 @@ export const replayLevel: Level = {
     experimentOf(settings);
     return settings;
   },
-  estimateSeconds: ({ pace }) => 5 + 20 * pace,
+  estimateSeconds: (settings) => 5 + 20 * settings['time-factor'],
   createSubject: (context) => ({ prepare: (settings) => startReplay(settings, context) }),
 };
 
@@ -29,7 +29,7 @@ function experimentOf({ replay }: Settings): Experiment<unknown> {
 
 async function startReplay(settings: Settings, { dataDirectory, signal, onProgress }: SubjectContext): Promise<Trial> {
   const experiment = experimentOf(settings);
-  const pace = paceOf(settings.pace, settings.wait);
+  const pace = paceOf(settings['time-factor'], settings.wait);
   const startedAt = performance.now();
   const elapsedMs = (): number => performance.now() - startedAt;
   const harness = await LabHarness.start({

@@ -28,7 +28,6 @@ it('L22 recommends workers and partitions, marked as simulated, although every a
       return {
         ...disturbed,
         rate: 110,
-        bottleneck: { type: 'worker', cause: partitions < workers ? 'idle-workers' : 'few-workers', text: '' },
         figures: { confirmedPerSecond: 19 * Math.min(partitions, workers), oneWorkerPerSecond: 20 },
       };
     }),
@@ -38,7 +37,7 @@ it('L22 recommends workers and partitions, marked as simulated, although every a
     detail: expect.stringMatching(/95 % of this theory.*plan 7 workers.*Simulated: 50 ms of work per seat\.$/),
   });
   expect((await renderReport(summary, 'html'))['report.html']).toContain('Confirmed rate by workers');
-  expect((await renderReport(summary, 'md'))['report.md']).toMatch(/^\| 1 \| 4 \|.* idle workers \|$/m);
+  expect((await renderReport(summary, 'md'))['report.md']).toMatch(/^\| 1 \| 4 \|.* 19\/s \| 20\/s \|/m);
   expect((await renderReport(summary, 'csv'))['cells.csv']).toContain(',50 ms of work per seat');
 });
 

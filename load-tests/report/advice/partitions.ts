@@ -3,7 +3,6 @@ import type { Cell } from '../../engine/statistics/cell.ts';
 import type { RunSummary } from '../../engine/statistics/summarize-run.ts';
 import { theoryPerSecond, workersFor } from '../../engine/statistics/worker-theory.ts';
 import { cellLabel, formatFigure, formatNumber, formatPercent, formatValue, plural } from '../labels.ts';
-import { withCauses } from '../tables.ts';
 import type { Advice, AdviceChart } from './advice.ts';
 
 const MAX_LINES = 6;
@@ -63,10 +62,7 @@ export function partitionsAdvice({ plan, cells }: RunSummary): Advice | null {
   return {
     recommendation: `For ${plural(hardest.rate, 'order')} per second at ${settings['work-per-seat']} ms per seat you need ${plural(needed, 'worker')} and at least ${plural(needed, 'partition')}.`,
     reasons: reasons.filter((text) => text !== false).join(' '),
-    table: withCauses(
-      table,
-      rows.map(({ cell }) => cell),
-    ),
+    table,
     charts: (['workers', 'partitions'] as const)
       .filter((axis) => plan.dimensions.some(({ name }) => name === axis))
       .map((axis) => chartOver(axis, rows, (cell) => cellLabel(plan, cell, [axis], 'measured'))),

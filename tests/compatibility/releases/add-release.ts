@@ -28,8 +28,6 @@ const BOOTSTRAP = 'scripts/bootstrap.mjs';
 const DEMO_FILES = ['layout.json', 'token-secret', 'operator-secret', 'door-secret', 'broker-1', 'payment-simulator'];
 const LAB_RUN = 'seatlog lab run --acks 1,all --replicas 1 --rate 100 --seconds 1 --warm-up 1 --repeats 1';
 const LOAD_RUN = 'seatlog load --rate 5 --seconds 2';
-/** A calibration takes nine minutes, so the one that the release comes with is kept. */
-const CALIBRATION = 'docs/capacity-planning/two-cores.json';
 
 interface Folders {
   readonly checkout: string;
@@ -116,12 +114,11 @@ async function recordServers(stack: RunningStack, kept: string, { hasEventFiles,
 }
 
 function recordLab({ checkout, work, kept }: Folders): void {
-  if (existsSync(join(checkout, CALIBRATION))) cpSync(join(checkout, CALIBRATION), join(kept, 'calibration.json'));
   if (!existsSync(join(checkout, 'load-tests/experiments'))) return;
   const lab = join(work, 'lab');
   const env = { ...process.env, SEATLOG_LAB_DIR: lab };
   // The other files are made from the data, and name folders of this machine.
-  const isData = (path: string): boolean => !/^(logs|report\..*|spike\.json)$/.test(basename(path));
+  const isData = (path: string): boolean => !/^(logs|charts|(report|result)\..*|spike\.json)$/.test(basename(path));
   const keep = (name: string, command: string): void => {
     // The exit code is ignored, because a noisy run has the same files.
     spawnSync('node', [BOOTSTRAP, ...command.split(' ')], { cwd: checkout, env, stdio: 'inherit' });

@@ -9,7 +9,7 @@
  *     event/             event files with their seat list, if the release reads such files
  *     load-run/          a load test, if the release reads event files
  *     lab-run/           if the release has a lab
- *     calibration.json   if the release has a planner
+ *     calibration.json   only in the archives of some releases, and unused
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

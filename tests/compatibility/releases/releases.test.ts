@@ -10,7 +10,7 @@ import { DatabaseSync } from 'node:sqlite';
 import type { EventOutcome } from '@seatlog/booking-database';
 import { readDemoEvents, readEventFile } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
-import { readCalibration, RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
+import { RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { migrate, putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
@@ -238,17 +238,15 @@ function testRelease(release: string): void {
     await expect.poll(async () => (await placeOrder(api, other)).status).toBe(202);
   });
 
-  // The first release has neither a lab nor a planner.
+  // The first release has no lab.
   if (release === 'c6ecf27') return;
 
-  it('has a lab run and a calibration that open', () => {
+  it('has a lab run that opens', () => {
     const run = new RunFolder(join(folder, 'lab-run'));
     const attempts = readdirSync(join(run.path, 'attempts')).map((file) => readJson(run.path, 'attempts', file));
     expect(run.read().attempts).toEqual(attempts);
     expect(run.state()).toBe('finished');
     expect(terminalReport(summarizeRun(run.read()))).toContain('acks');
-    const stored = readJson(folder, 'calibration.json') as object;
-    expect({ version: 1, ...readCalibration(join(folder, 'calibration.json')) }).toMatchObject(stored);
   });
 
   // The second release has no event files, payment provider, mail or door.

@@ -194,7 +194,7 @@ export function routesPage(): string {
     '## Console',
     'Send the operator secret as `Authorization: Bearer <secret>`. With `PROTECT_CONSOLE`, every route needs it. Lab mode is\n`SEATLOG_LAB=true`, which the demo and Compose set. Its routes need the secret too, except for `GET` and for the\nghost buyers and their crowd.',
     ...table(head, controllerRoutes('console')),
-    '`/api/lab/*` leads to [the routes of the lab](../../load-tests/server/lab-routes.ts), which `seatlog lab serve` also provides.',
+    '`/api/lab/*` leads to [the routes of the lab](../../load-tests/server/lab-routes.ts).',
     '## Seat projector and statistics',
     ...table(head, ['seat-projector', 'event-statistics'].flatMap(controllerRoutes)),
     '## Broker',

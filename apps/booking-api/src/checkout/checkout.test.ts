@@ -24,7 +24,7 @@ describe('POST /events/:id/reservations', () => {
     const response = await reserve(fixture.app, { seats: [seat(2), seat(1)] });
     expect(response.status).toBe(202);
     expect(response.headers['server-timing']).toMatch(
-      /^lock;dur=[\d.]+, payment;dur=[\d.]+, publish;dur=[\d.]+, store;dur=[\d.]+, total;dur=[\d.]+, gate;dur=[\d.]+, api;desc="\w{8}"$/,
+      /^lock;dur=[\d.]+, payment;dur=[\d.]+, publish;dur=[\d.]+, store;dur=[\d.]+, total;dur=[\d.]+, gate;dur=[\d.]+, api;desc="\d+-\w{8}"$/,
     );
     const { orderId, token } = response.body as { orderId: string; token: string };
     const order = verifyStatusToken(token, TOKEN_SECRET);

@@ -20,8 +20,8 @@ import { ApiBuyerSession } from '../session/buyer-session.ts';
 import { SessionService } from '../session/session.service.ts';
 import { InLane } from '../http/lanes.ts';
 
-/** Lets a load test tell the processes behind one address apart, without telling buyers the name of a host. */
-const INSTANCE = randomUUID().slice(0, 8);
+/** Lets a load test tell the processes behind one address apart and find their CPU time, without naming a host. */
+const INSTANCE = `${process.pid}-${randomUUID().slice(0, 8)}`;
 const ORIGIN = /^https?:\/\/(?:[\w.-]{1,253}|\[[\da-f:]{2,45}\])(?::\d{1,5})?$/i;
 
 @ApiTags('reservations')

@@ -45,11 +45,10 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       ] as const),
     )
     .option(
-      '--shop-pace <n>',
+      '--pace <n>',
       'orders per second for which all queues together admit buyers (default: 0, which is automatic)',
       integer(0, 100_000),
     )
-    .option('--pace <n>', 'the same for each queue (default: 0, which is its share of the shop)', integer(0, 100_000))
     .option('--work-per-seat <ms>', 'simulated time that a worker waits for each seat (default: 0)')
     .option(
       '--replica-distance <ms>',
@@ -74,10 +73,7 @@ export function addDemoCommand(program: CommandUnknownOpts, context: Context): v
       if (flags.event && smoke) throw new UsageError('--smoke sells its own event', 'use seatlog load --event');
       if ((flags.minIsr ?? 1) > flags.brokers)
         throw new UsageError('--min-isr is above the number of brokers', 'use 1');
-      if (
-        smoke &&
-        [flags.acks, flags.minIsr, flags.partitions, flags.pace, flags.shopPace].some((value) => value !== undefined)
-      )
+      if (smoke && [flags.acks, flags.minIsr, flags.partitions, flags.pace].some((value) => value !== undefined))
         throw new UsageError('--smoke has fixed acks, min ISR, partitions and pace', 'use seatlog load to try others');
       if (smoke && (flags.key ?? flags.workPerSeat ?? flags.replicaDistance) !== undefined)
         throw new UsageError('--smoke has a fixed key, and simulates no waiting', 'use seatlog load to try others');

@@ -36,7 +36,6 @@ const schema = z
     SEED_DEMO_EVENT: field.boolean,
     CLIENT_ADDRESS_HEADER: field.headerName,
     STAGE_URL: field.httpUrl,
-    LAB_URL: field.httpUrl,
     PRODUCER_ACKS: field.choice(['all', '1', '0']),
     PARTITION_KEY: field.choice(partitionKeyTypes),
     STRIPE_PUBLISHABLE_KEY: field.key(),

@@ -1,12 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import {
-  checkMachineIsFree,
-  ExitCode,
-  formatNumber,
-  formatPercent,
-  labDirectory,
-  measureFitness,
-} from '@seatlog/load-tests';
+import { ExitCode, formatNumber, formatPercent, labDirectory, lockMachine, measureFitness } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
 import { sensitivityText } from './plan-text.ts';
 
@@ -22,7 +15,7 @@ export function addFitCommand(lab: CommandUnknownOpts, context: Context): void {
 }
 
 async function fit({ print: write, terminal: { signal } }: Context): Promise<number> {
-  checkMachineIsFree();
+  using _lock = await lockMachine('of lab fit', signal, (message) => write(`${message}\n`));
   write(`Measuring this machine for ${SECONDS} s.\n`);
   const fitness = await measureFitness(labDirectory(), SECONDS, signal);
   const { machine, spread, problems } = fitness;

@@ -37,7 +37,7 @@ describe('seatlog lab', () => {
     ['run --repeats 500', '--yes to start it'],
     ['scenario nothing', 'Unknown experiment nothing'],
     ['scenario', 'missing required argument'],
-    ['scenario min-isr --pace fast', 'not "fast"'],
+    ['scenario min-isr --time-factor fast', 'not "fast"'],
     ['drill --minutes 0', '--minutes must be'],
     ['drill --minutes 1 --rounds 1', 'cannot be used with'],
     ['drill --brokers 2', 'must be 3 or 1'],

@@ -6,7 +6,6 @@ import { addFitCommand } from './fit-command.ts';
 import { addReportCommands } from './report-commands.ts';
 import { addRunCommands } from './run-command.ts';
 import { addScenarioCommand } from './scenario-command.ts';
-import { addServeCommand } from './serve-command.ts';
 
 const LATEST_RUNS = 5;
 const FIRST_EXPERIMENTS = ['how-many-partitions', 'which-acks', 'slow-provider', 'oversell'];
@@ -27,7 +26,6 @@ export function addLabCommands(lab: CommandUnknownOpts, context: Context): void 
   addFitCommand(lab, context);
   addScenarioCommand(lab, context);
   addDrillCommand(lab, context);
-  addServeCommand(lab, context);
 }
 
 function addListCommand(lab: CommandUnknownOpts, context: Context): void {

@@ -39,17 +39,12 @@ export function addReportCommands(lab: CommandUnknownOpts, { print }: Context): 
     .command('report')
     .description('write the reports of a run into its folder')
     .argument('[run]', `${RUN} (default: last)`)
-    .option(
-      '--format <list>',
-      `${reportFormats.join(', ')} (OpenMessaging Benchmark's field names); default: all but omb`,
-    )
+    .option('--format <list>', `${reportFormats.join(', ')} (default: all)`)
     .option('--show-anyway', SHOW_ANYWAY)
     .action(async (name, { format, showAnyway = false }) => {
       const formats = format?.toLowerCase().split(',').map(trimSpaces).map(reportFormat);
       const folder = findRun(name);
       const files = await writeReports(folder, { formats, showAnyway });
-      if (files.length === 0)
-        throw new CommandError('The run has no valid speeds. Use --show-anyway to export the noisy ones.');
       for (const file of files) print(`${join(folder.path, file)}\n`);
     });
 

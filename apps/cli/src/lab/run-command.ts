@@ -4,7 +4,6 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
   commandLine,
   callerPath,
-  checkMachineIsFree,
   ExitCode,
   type ExperimentFile,
   findRun,
@@ -75,7 +74,6 @@ export function addRunCommands(lab: CommandUnknownOpts, context: Context): void 
     .action(async (name, options) => {
       const folder = (name === undefined ? listRuns() : [findRun(name)]).find((one) => one.state() !== 'finished');
       if (folder === undefined) throw new CommandError('There is nothing to resume. Start a run with seatlog lab run.');
-      checkMachineIsFree();
       context.exitCode = await execute(context, folder, options);
     });
 }
@@ -87,11 +85,8 @@ async function run(context: Context, request: RunRequest): Promise<number> {
     return 0;
   }
   if ((plan.cells.length > MAX_UNCONFIRMED_CELLS || plan.estimatedSeconds > MAX_UNCONFIRMED_SECONDS) && !request.yes) {
-    throw new CommandError(
-      `${planText(plan)}\nThis is a long run. Use --plan pairs for fewer cells, or --yes to start it.`,
-    );
+    throw new CommandError(`${planText(plan)}\nThis is a long run. Use fewer values, or --yes to start it.`);
   }
-  checkMachineIsFree();
   return execute(context, RunFolder.create(plan), request);
 }
 

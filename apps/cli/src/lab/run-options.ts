@@ -4,10 +4,9 @@ import { exactKeyValue } from '../arguments.ts';
 
 /** Options whose value is not a list. */
 const SINGLE_VALUES = {
-  level: 'what is measured: broker (default), ticketing, drill, replay, storage, derived or bench',
+  level: 'what is measured: broker (default), ticketing, drill, replay, storage or derived',
   repeats: 'rounds; each round measures every combination once (default: 5)',
   for: 'instead of --repeats: as many rounds as fit into a time such as 15m',
-  plan: 'full (default), pairs (every pair of values) or star (one setting at a time)',
   seed: 'repeat the order and the load of an earlier run',
   question: 'title of the report',
   asks: 'what the run is about: speed or correctness',

@@ -1,10 +1,9 @@
-import { callerPath, checkMachineIsFree, type Plan, RunFolder, runLab } from '@seatlog/load-tests';
+import { callerPath, type Plan, RunFolder, runLab } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
 
 /** Runs a drill or a replay, and prints each of its steps. Returns the reports of the attempts that did not fail. */
 export async function runScript(context: Context, plan: Plan, data: string | undefined) {
   const write = context.print;
-  checkMachineIsFree();
   const folder = RunFolder.create(plan);
   write(`Results are in ${folder.path}\n`);
   context.exitCode = await runLab(folder, {

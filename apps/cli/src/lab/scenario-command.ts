@@ -27,15 +27,22 @@ export function addScenarioCommand(lab: CommandUnknownOpts, context: Context): v
     .command('scenario')
     .description('run a replication experiment and explain each step')
     .argument('<experiment>')
-    .option('--pace <n>', 'multiply the waiting times by 0.1 to 10, down to what the brokers need (default: 1)')
+    .option('--time-factor <n>', 'multiply the waiting times by 0.1 to 10, down to what the brokers need (default: 1)')
     .option('--repeats <n>', 'run the experiment n times (default: 1)')
     .option('--data <folder>', 'keep the data and logs of the brokers in this folder')
     .option('--json', 'end with one line of JSON that contains all observations and findings')
     .addHelpText('after', NOTES)
-    .action(async (name, { data, json, ...settings }) => {
+    .action(async (name, { data, json, timeFactor = 1, ...settings }) => {
       if (!isExperimentName(name)) throw unknownName('experiment', name, Object.keys(experiments));
       const { title, summary } = experiments[name];
-      const matrix = parseMatrix({ level: 'replay', replay: name, question: title, repeats: 1, ...settings });
+      const matrix = parseMatrix({
+        level: 'replay',
+        replay: name,
+        question: title,
+        repeats: 1,
+        'time-factor': timeFactor,
+        ...settings,
+      });
       const plan = planRun(matrix, { name, command: commandLine('lab scenario', typedArguments(command)) });
       context.print(`${title}\n\n${summary}\n\n`);
       const { reports } = await runScript(context, plan, data);

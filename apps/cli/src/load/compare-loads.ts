@@ -1,4 +1,4 @@
-import { callerPath, compareLoads, findRun, terminalLoadComparison } from '@seatlog/load-tests';
+import { callerPath, compareLoads, findRun, resultJson, terminalLoadComparison } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
 
 interface CompareOptions {
@@ -16,20 +16,18 @@ export function runComparison(context: Context, before: string, after: string, o
     context,
     options,
     (isResultLast) => terminalLoadComparison(comparison, isResultLast),
-    JSON.stringify(comparison),
+    resultJson(comparison),
   );
   return comparison.exitCode;
 }
 
-/** A person at a terminal gets the result as the last thing, and a program gets a last line of JSON. */
+/** A terminal shows the end of the output, so the verdict comes last there. In a file or a pipe, it comes first. */
 export function printOutcome(
   context: Context,
   { json }: CompareOptions,
   text: (isResultLast: boolean) => string,
   line: string,
 ): void {
-  const isForPerson = !json && context.terminal.stdout.isTTY === true;
   if (json) context.note(text(false));
-  else context.print(`${text(isForPerson)}\n`);
-  if (!isForPerson) context.print(`${line}\n`);
+  context.print(`${json ? line : text(context.terminal.stdout.isTTY === true)}\n`);
 }

@@ -33,7 +33,7 @@ it("syncs the shop's records, unless it is told not to or does not start the bro
 
 it('a spike is one attempt with the settings of its flags', () => {
   const plan = parse(
-    '--rate 50 --seconds 9 --no-keep-alive --mix popular=0.3,pairs=1 --web --kill console@4 --kill booking-api@6',
+    '--rate 50 --seconds 9 --no-keep-alive --mix popular=0.3,pairs=1 --web --fault kill:console@4s --fault kill:booking-api@6s',
   );
   expect(plan.order).toHaveLength(1);
   expect(plan.cells[0]?.settings).toMatchObject({
@@ -46,9 +46,10 @@ it('a spike is one attempt with the settings of its flags', () => {
 });
 
 it.each([
-  ['load --rate 5', "required option '--seconds"],
-  ['load --rate 5 --seconds 5 --kill redis', 'such as broker-1@4'],
-  ['load --rate 5 --seconds 5 --profile rush', 'one of constant, spike, opening-rush'],
+  ['load --seconds 5', "required option '--rate"],
+  ['load --rate 5 --think 1s', '--think needs buyers who fill a basket'],
+  ['load --rate 5 --min-isr 1 --brokers 1', '--min-isr needs three brokers'],
+  ['load --rate 5 --seconds 5 --profile rush', 'one of constant, peak, opening-rush'],
 ])('%s is rejected', async (line, message) => {
   expect(await runSeatlog(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });
@@ -67,7 +68,7 @@ it.each([
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
   ['--rate 5 --seconds 2 --for 1m', '--for needs a list'],
-  ['--rate 5 --seconds 2 --apis 2 --kill booking-api-3@1', 'booking-api, booking-api-2, outbox-relay'],
+  ['--rate 5 --seconds 2 --apis 2 --fault kill:booking-api-3@1s', 'booking-api, booking-api-2, outbox-relay'],
   ['--fans 50 --pace fast', '--pace must be find or an integer'],
   ['--fans 50 --pace 50,find', '--pace must be find or an integer'],
   ['--fans 50 --pace find --workers 1,2', 'one search for each value'],
@@ -104,15 +105,18 @@ it('plans a rehearsal in the whole shop, whose habits and thresholds can be repl
   expect(limits?.filter((text) => /^(files|error|soldOut)/.test(text))).toEqual(['filesP99Ms 5000', 'errorFans 0']);
 });
 
-it('L4 plans stages that ramp and hold, for buyers who behave like the page', () => {
+it('L4 plans stages that ramp and hold, and only a target gets buyers who behave like the page', () => {
   const { load, cells } = parse('--stages 10s:0-500,1m:500,10s:0');
   expect(load?.curve).toEqual([
     [10, 0, 500],
     [60, 500, 500],
     [10, 500, 0],
   ]);
-  expect(cells[0]?.settings).toMatchObject({ profile: 'page', seconds: 80 });
-  expect(parse('--rate 5 --seconds 5').cells[0]?.settings.profile).toBe('constant');
+  expect(cells[0]?.settings).toMatchObject({ profile: 'constant', seconds: 80 });
+  expect(parse('--rate 5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject({
+    profile: 'page',
+    seconds: 10,
+  });
 });
 
 it.each([
@@ -162,8 +166,8 @@ it('a list has one attempt for each value, and a list of acks has three brokers'
   expect(order).toHaveLength(4);
 });
 
-it('--pace sets the pace of the queue, and not that of a replay', () => {
-  const paces = (list: string) => parse(`--fans 50 --pace ${list}`).cells.map(({ settings }) => settings['queue-pace']);
+it('--pace takes a number, a list or find', () => {
+  const paces = (list: string) => parse(`--fans 50 --pace ${list}`).cells.map(({ settings }) => settings.pace);
   expect(['5', '0,80', '100,140', '80,100,140'].map(paces)).toEqual([[5], [0, 80], [100, 140], [80, 100, 140]]);
   expect(parse('--fans 50 --pace find').load).toMatchObject({ findsPace: true, thresholds: [{ name: 'foundPace' }] });
 });

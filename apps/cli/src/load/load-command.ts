@@ -1,4 +1,4 @@
-import { type Command, type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { type Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { bareValue, inputAt, parseBaseUrl } from '@seatlog/runtime';
 import { decimal, integer, optionValue, repeated, seconds, typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
@@ -11,17 +11,17 @@ Examples:
   seatlog load --fans 12000 --seconds 10 --seats 20000 --pace find
   seatlog load --crowd --rate 500 --seconds 20
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
-  seatlog load --rate 200 --duration 20s --repeats 3 --name after && seatlog load compare before after
+  seatlog load --rate 200 --duration 20s --repeats 5 --name after && seatlog load compare before after
 
 Exit code: 0 passed, 1 a check failed or no order was accepted, 2 no result or a fault without an effect,
-99 a threshold was missed, 130 interrupted. Unless the output is a terminal, its last line is JSON.
+99 a threshold was missed, 130 interrupted.
 OPERATOR_SECRET lifts the target's limits per address, and allows --pace. DATABASE_URL, REDIS_URL and BROKERS name its
 stores for the full audit; without a target, these servers are used instead of new ones.
 Without a target, a list such as --partitions 1,2,4 or --acks 1,all compares its values.`;
 
 const COMPARE_NOTES = `
-Exit code: 0 not worse, 1 a new loss or failed check, 2 the tests had different loads or halls, or no result, 99 a figure is worse.
-Unless the output is a terminal, its last line is JSON.`;
+Exit code: 0 not worse, 1 a new loss or failed check, 2 undecided or not comparable, 99 a figure is worse.
+A decision needs --repeats 3 or more in both tests.`;
 
 const MAX_FANS = 300_000;
 const OWN_SHOP = 'Without --target:';
@@ -83,18 +83,18 @@ export function defineLoad(program: CommandUnknownOpts) {
     )
     .option(
       '--pace <n|find>',
-      'orders per second for which the shop admits buyers, on all dates together (default: 0, which leaves it to the shop); with --fans, find raises it in steps, and says which pace to set',
+      'orders per second for which the shop admits buyers, on all dates together (default: 0, which leaves it to the shop); with --fans, find raises it in steps, and reports the highest that held',
     )
     .option('--rate <n>', 'buyers per second, such as 500 or 0.5; they do not wait for earlier responses')
-    .option('--seconds <n>', 'duration of the measurement')
+    .option('--seconds <n>', 'duration of the measurement (default: 10)')
     .option('--duration <time>', 'the same, as in 90s or 5m')
     .option('--stages <list>', 'instead of both: durations and rates, as in 10s:0-500,1m:500,10s:0')
     .option('--arrivals <file>', 'instead of both: a CSV file with the time of each arrival, or with counts per second')
     .option('--speed <factor>', 'play --arrivals faster or slower (default: 1)', decimal(0.01, 999))
-    .option('--find-limit', 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds (10)')
+    .option('--find-limit', 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds')
     .option(
       '--profile <name>',
-      'fans, page, constant, spike, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, crowd or queue-polls (default: constant; without --crowd, page for --target, --event, --stages, --arrivals, --find-limit or --think)',
+      'fans, page, constant, peak, opening-rush, hot-seat, zipf, polling-storm, abandoned-holds, cancel-and-rebuy, soak, queue or queue-polls (default: page for a target, and constant for a temporary shop or with --crowd)',
     )
     .option(
       '--think <time>',
@@ -113,14 +113,11 @@ export function defineLoad(program: CommandUnknownOpts) {
     .option('--connections <n>', 'connections that the buyers share without --crowd (default: 512)')
     .option('--no-keep-alive', 'open each of these connections again for every request')
     .option('--seed <n>', 'random seed; the same seed repeats the same requests')
-    .option('--name <name>', 'name of the test, for seatlog load compare (default: spike)')
-    .option(
-      '--repeats <n>',
-      'run the test this many times; each one must pass (default: 1; a list goes on until it can answer)',
-    )
+    .option('--name <name>', 'name of the test, for seatlog load compare (default: load)')
+    .option('--repeats <n>', 'run the test this many times; each one must pass (default: 1)')
     .option(
       '--for <time>',
-      'the time limit of a list (default: 75s and --seconds for each value, and 65s more to confirm a winner)',
+      'the time limit of a list that is measured in bursts (default: 75s and --seconds for each value, and 65s more to confirm a winner)',
       seconds(86_400),
     )
     .option('--shard <i/n>', 'send only this part of the arrivals; see seatlog load merge')
@@ -138,6 +135,7 @@ export function defineLoad(program: CommandUnknownOpts) {
     )
     .option('--partitions <n>', 'partitions of reservation-events (default: 6)')
     .option('--acks <acks>', 'acks of the producer in the booking API: all (default), 1 or 0')
+    .option('--min-isr <n>', 'min.insync.replicas of reservation-events: 1, 2 (default) or 3; implies --brokers 3')
     .option(
       '--brokers <n>',
       'number of brokers: 1, or 3 that replicate all topics (default: 1, and 3 for a list of --acks)',
@@ -170,8 +168,11 @@ export function defineLoad(program: CommandUnknownOpts) {
       'minimum seconds at half the rate before the measurement (default: 5; 1 up to --rate 50; 0 with --crowd)',
     )
     .option('--no-fsync', 'let the brokers acknowledge records before they are on disk')
-    .option('--kill <name@n>', 'kill a process n seconds into the measurement; it is restarted (repeatable)', kill)
-    .option('--fault <name>', 'any fault of seatlog lab run, such as flush-redis@5s (repeatable)', repeated)
+    .option(
+      '--fault <name>',
+      'any fault of seatlog lab run, such as kill-leader@5s or kill:booking-api@4s (repeatable)',
+      repeated,
+    )
     .option('--data <folder>', 'keep the data and the logs of the processes in this folder')
     .option('--no-build', 'in a checkout: use the existing build of the apps')
     .addHelpText('after', NOTES);
@@ -198,9 +199,4 @@ function defaultTarget({ terminal }: Context): string | undefined {
 
 function percent(text: string): number {
   return decimal(0, 999)(text.replace(/\s*%\s*$/, ''));
-}
-
-function kill(text: string, previous: readonly string[] = []): readonly string[] {
-  if (/^[a-z0-9-]+@\d+$/.test(text)) return [...previous, `kill:${text}s`];
-  throw new InvalidArgumentError('Expected a process and a second, such as broker-1@4.');
 }

@@ -13,24 +13,26 @@ import { runSeatlog } from '../testing/run-seatlog.ts';
 
 const SECOND = '--event gala --rate 10 --seconds 1 --settle 1';
 
+const jsonOf = (stdout: string) => JSON.parse(stdout.trimEnd().split('\n').at(-1) || 'null');
+
+/** `--json` moves the report to stderr. */
 async function load(line: string, env = {}, results = folderOfTest()) {
-  const { code, stdout, stderr } = await runSeatlog(`load ${line} --results ${results}`, { env });
-  const lines = stdout.trimEnd().split('\n');
-  const result = JSON.parse(lines.at(-1) || JSON.stringify(stderr));
-  return { code, stdout, stderr, result, beginning: lines.slice(0, 2).join('\n') };
+  const { code, stdout, stderr } = await runSeatlog(`load ${line} --json --results ${results}`, { env });
+  const result = jsonOf(stdout);
+  return { code, stdout, stderr, result, verdict: result?.verdict.join(' ') };
 }
 
 it('L2 refuses an event that is not a test event before the first order, and says why in a report', async () => {
   const { url, requests } = await fakeShop();
-  const { code, beginning, result } = await load(`--target ${url} --event real --rate 10 --seconds 1`);
+  const { code, verdict, result } = await load(`--target ${url} --event real --rate 10 --seconds 1`);
   expect([code, requests]).toEqual([2, ['GET /events']]);
-  expect(beginning).toMatch(/^✗ real is not a test event/);
-  expect(readFileSync(result.report, 'utf8')).toContain('<h1>real is not a test event');
+  expect(verdict).toMatch(/could not run\. real is not a test event/);
+  expect(readFileSync(result.report, 'utf8')).toContain('real is not a test event');
 });
 
 it('L5 the default buyer sends the requests of the page, with the operator secret and a result per second', async () => {
   const { url, requests, secrets } = await fakeShop();
-  const line = `--target ${url} --event gala --stages 1s:1 --think 0 --mix best=0,leaving=0 --json`;
+  const line = `--target ${url} --event gala --stages 1s:1 --think 0 --mix best=0,leaving=0`;
   const { code, stdout, result } = await load(line, { OPERATOR_SECRET: 'lifts-the-limits' });
   expect([...new Set(requests.slice(2))].filter((request) => !request.includes('metrics'))).toEqual([
     'POST /session',
@@ -47,26 +49,30 @@ it('L5 the default buyer sends the requests of the page, with the operator secre
 
 it('L3 finds a seat that was sold twice, an order that is not confirmed and a wrong seat map from outside', async () => {
   const { url } = await fakeShop({ losesFirstOrder: true, forgetsSeatMap: true });
-  const { code, beginning, stdout, result } = await load(`--target ${url} ${SECOND} --profile hot-seat`);
-  expect([code, beginning]).toEqual([1, expect.stringMatching(/^✗ 1 seat was sold twice.*gala:A-1-1 is in 9 /s)]);
-  expect(result.orders).toEqual({ accepted: 10, lost: null, waiting: null, notConfirmed: 1, acceptedAfterLeaving: 0 });
-  expect(result.violations).toEqual([
+  const { code, verdict, stderr, result } = await load(`--target ${url} ${SECOND} --profile hot-seat`);
+  expect([code, verdict]).toEqual([
+    1,
+    expect.stringMatching(/losses unknown, 1 seat sold twice.*gala:A-1-1 is in 9 /s),
+  ]);
+  expect(result.orders).toEqual({ accepted: 10, confirmed: 9, lost: null, soldTwice: 1 });
+  expect(result.problems.slice(1)).toEqual([
     expect.stringMatching(/^1 order was not confirmed after \d+ s\.$/),
     expect.stringContaining('The seat map does not show 1 '),
   ]);
-  expect(stdout).not.toMatch(/(was|were) lost/);
-  expect(stdout).toContain('from outside only');
+  expect(stderr).not.toMatch(/(was|were) lost/);
+  expect(stderr).toContain('from outside only');
 });
 
 it('L7 a missed threshold sets the exit code 99, and fails its case in the JUnit file', async () => {
   const { url } = await fakeShop({ refuses: (order) => (order % 2 === 0 ? 'PAYMENT_UNAVAILABLE' : null) });
   const file = join(folderOfTest(), 'ci', 'load.xml');
   const thresholds = '--threshold failedShare<10% --threshold acked>=5';
-  const { code, beginning, result } = await load(
+  const { code, verdict, result } = await load(
     `--target ${url} ${SECOND} --profile constant ${thresholds} --junit ${file}`,
   );
   expect([code, result.ok]).toEqual([99, false]);
-  expect(beginning).toMatch(/threshold was missed.*5 of 10 buyers \(50 %\) failed: the payment provider/s);
+  expect(verdict).toMatch(/5 of 10 buyers failed.*Missed threshold: .* 50 %, required below 10 %/);
+  expect(result.failures).toMatchObject([{ reason: 'PAYMENT_UNAVAILABLE', requests: 5, buyers: 5 }]);
   expect(readFileSync(file, 'utf8')).toMatch(
     /tests="3" failures="1".*failedShare&#60;0.1"><failure.*acked&#62;=5"\/>/s,
   );
@@ -87,8 +93,8 @@ it.each(['load.xml', 'report.html.part'])('prints the result if %s cannot be wri
   };
   const { url } = await fakeShop({ refuses: block });
   const line = `--target ${url} ${SECOND} --profile constant --junit ${junit}`;
-  const { code, stdout, stderr, result } = await load(line, {}, results);
-  expect([code, stdout, stderr]).toEqual([2, expect.stringContaining('Latency'), expect.stringContaining(name)]);
+  const { code, stderr, result } = await load(line, {}, results);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(new RegExp(`10 orders accepted.*${name}`, 's'))]);
   expect(result).toMatchObject({ ok: false, exitCode: 2, orders: { accepted: 10 } });
 });
 
@@ -101,38 +107,35 @@ it('prints what it has measured if the check cannot run', async () => {
     return null;
   };
   const { url } = await fakeShop({ refuses: block });
-  const { code, stdout, result } = await load(`--target ${url} ${SECOND} --profile constant`, {}, results);
-  expect([code, stdout]).toEqual([2, expect.stringMatching(/measured, but could not be checked.*Latency/s)]);
+  const { code, stderr, result } = await load(`--target ${url} ${SECOND} --profile constant`, {}, results);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/measured, but could not be checked.*p99/s)]);
   expect(result).toMatchObject({ ok: false, check: null, orders: { accepted: 10, lost: null } });
-  expect(readFileSync(result.report, 'utf8')).toContain('Latency');
+  expect(readFileSync(result.report, 'utf8')).toContain('p99');
 });
 
 it('L9 reports the highest rate that held', async () => {
   const { url } = await fakeShop({ refuses: (order) => (order > 2 ? 'OVERLOADED' : null) });
-  const { code, beginning } = await load(
+  const { code, verdict } = await load(
     `--target ${url} --event gala --find-limit --rate 2 --seconds 1 --profile constant`,
   );
-  expect([code, beginning]).toEqual([
-    0,
-    expect.stringMatching(/held is 2 buyers per second.*At 3 per second.*OVERLOADED/s),
-  ]);
+  expect([code, verdict]).toEqual([0, expect.stringMatching(/held is 2 buyers per second.*Missed at 3 per second/)]);
 });
 
-it('L19 L20 names a slow worker from outside, and the comparison with a fast one fails', async () => {
+it('L19 L20 shows a slow worker from outside, and the comparison with a fast one fails', async () => {
   const results = folderOfTest();
   const [fast, slow] = [await fakeShop(), await fakeShop({ msPerOrder: 400 })];
   const line = '--event gala --rate 10 --duration 1s --profile constant --threshold confirmP50Ms<1.5s';
   await load(`--target ${fast.url} ${line} --name before --repeats 2`, {}, results).then(({ result }) =>
-    expect(result.repeats).toHaveLength(2),
+    expect(result.tests).toHaveLength(2),
   );
-  const { code, beginning, result } = await load(`--target ${slow.url} ${line} --name after`, {}, results);
-  expect([code, result.bottleneck.type, result.latencyMs.toConfirmation.count]).toEqual([99, 'worker', 10]);
-  expect(beginning).toMatch(/p50 to the confirmation.*backlog reached.*the reservation worker/s);
-  expect(readFileSync(result.report, 'utf8')).toContain('To confirmation');
+  const { code, verdict, result } = await load(`--target ${slow.url} ${line} --name after`, {}, results);
+  expect([code, result.keptUp, result.orders.confirmed]).toEqual([99, false, 10]);
+  expect(verdict).toMatch(/p50 to the confirmation.*The workers did not keep up/);
+  expect(readFileSync(result.report, 'utf8')).toContain('backlog');
   const comparison = await load('compare before after', {}, results);
   expect([comparison.code, comparison.result.ok]).toEqual([99, false]);
   // Single tests on a busy machine decide nothing about their rates, but the threshold counts on any machine.
-  expect(comparison.beginning).toMatch(
+  expect(comparison.verdict).toMatch(
     /Only the later test missed a threshold: p50 to the confirmation.*The settings differ: target/,
   );
 });
@@ -148,11 +151,11 @@ it('L19 a rate at which the backlog grows is above the limit', { tags: 'long' },
   ]);
 });
 
-it('L8 names a hall that sells out, before the run and in its first line', async () => {
+it('L8 names a hall that sells out, before the run and in its verdict', async () => {
   const { url } = await fakeShop({ seats: 5 });
-  const { code, beginning, stderr } = await load(`--target ${url} ${SECOND} --profile constant --mix pairs=0`);
-  expect(stderr).toMatch(/^! The hall will sell out: 10 buyers want about 10 seats, and 5 are free/);
-  expect([code, beginning]).toEqual([99, expect.stringMatching(/^✗ The hall sold out: 5 of 10 buyers/)]);
+  const { code, verdict, stdout } = await load(`--target ${url} ${SECOND} --profile constant --mix pairs=0`);
+  expect(stdout).toContain('! The hall will sell out: 10 buyers want about 10 seats, and 5 are free');
+  expect([code, verdict]).toEqual([99, expect.stringMatching(/Missed threshold: .*no free seat 50 %/)]);
 });
 
 it('L21 an interrupted test reports what it has measured', async () => {
@@ -163,14 +166,15 @@ it('L21 an interrupted test reports what it has measured', async () => {
   await expect.poll(() => orders.length, { timeout: 60_000 }).toBeGreaterThan(4);
   stopping.abort();
   const { code, stdout } = await running;
-  const result = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
+  const { path } = listRuns(results)[0]!;
+  const result = jsonOf(readFileSync(join(path, 'result.json'), 'utf8'));
   expect([code, stdout]).toEqual([
     130,
-    expect.stringMatching(/^! The test was interrupted after.*Latency.*Confirmed/s),
+    expect.stringMatching(/^! \d+ orders accepted.*The test was interrupted.*p99[^{]*$/s),
   ]);
-  expect(result).toMatchObject({ ok: false, interrupted: true, orders: { lost: null } });
-  expect(result.counts.offered).toBeLessThan(150);
-  expect(readFileSync(result.report, 'utf8')).toContain('The test was interrupted');
+  expect(result).toMatchObject({ ok: false, outcome: 'interrupted', orders: { lost: null } });
+  expect(result.figures.buyers).toBeLessThan(150);
+  expect(readFileSync(join(path, 'report.html'), 'utf8')).toContain('The test was interrupted');
   expect(readFileSync(`${results}/junit.xml`, 'utf8')).toContain('failures="1"');
 });
 
@@ -182,6 +186,6 @@ it('L8 at a terminal, the result is the last thing, and a redirect is named with
   const { stdout } = await runSeatlog(`load --target ${url} ${SECOND} --results ${folderOfTest()}`, {
     isTerminal: true,
   });
-  expect(stdout.split('\n\n').at(-1)).toContain(`✗ ${url} redirects to ${url}/new.`);
+  expect(stdout.split('\n\n').at(-1)).toContain(`${url} redirects to ${url}/new.`);
   expect(stdout).not.toContain('{');
 });

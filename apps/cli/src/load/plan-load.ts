@@ -9,6 +9,7 @@ import {
   curveSeconds,
   FAN_THRESHOLDS,
   isMeantToSellOut,
+  LOAD_FIGURES,
   type LoadPlan,
   loadReaders,
   MAX_LATE_START_MS,
@@ -37,7 +38,8 @@ import { parseArrivalsCsv } from './arrivals-csv.ts';
 import type { LoadOptions } from './load-command.ts';
 
 const DEFAULT_SETTLE_SECONDS = 30;
-const SEARCH = { rate: '100', seconds: '10' };
+const DEFAULT_SECONDS = '10';
+const FIRST_RATE_OF_SEARCH = '100';
 /** Cold processes keep up with a low rate, so they only need to open their connections. */
 const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 /** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
@@ -48,8 +50,6 @@ const COMPARE_SECONDS = 75;
 const OVERTIME_MS = 65_000;
 /** A search for the pace overloads the shop on purpose, so it fails only if it has no answer. */
 const PACE_THRESHOLD: Threshold = { name: 'foundPace', operator: '>', limit: 0, isDefault: true };
-/** The options whose settings have other names. The lab's own `pace` is the speed of a replay. */
-const SETTING_NAMES: Readonly<Record<string, string>> = { duration: 'seconds', pace: 'queue-pace' };
 /** `80,120` is far too high for one pace, so it is a list. `1,500` stays ambiguous. */
 const TWO_PACES = /^(0|\d{2,3}),[1-9]/;
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
@@ -57,6 +57,7 @@ const MAX_START_DELAY_MS = 86_400_000;
 const OWN_SHOP = [
   'partitions',
   'acks',
+  'minIsr',
   'brokers',
   'apis',
   'workers',
@@ -70,7 +71,6 @@ const OWN_SHOP = [
   'providerFaults',
   'web',
   'warmUp',
-  'kill',
   'fault',
   'data',
 ] as const;
@@ -90,7 +90,7 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
   const { target, shard } = load;
   const settings = { ...settingsOf(options, load), ...(hasFans(options) && fanSettings(options)), ...lists };
   const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));
-  const { name: givenName = 'spike' } = options;
+  const { name: givenName = 'load' } = options;
   const name = shard === undefined ? givenName : `${givenName}-${shard.index}of${shard.count}`;
   if (name === 'last') throw new UsageError('--name last would mean the latest run', 'choose another name');
   const plan = planRun(matrix, { name, command: commandLine('load', args) });
@@ -102,6 +102,10 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
       '--rate needs a number here',
       'use --find-limit without --rate to search for the highest rate',
     );
+  if (options.think !== undefined && plan.cells.every(({ settings }) => !['page', 'fans'].includes(settings.profile)))
+    throw new UsageError('--think needs buyers who fill a basket', 'add --profile page, or use --fans');
+  if (options.minIsr !== undefined && plan.cells.every(({ settings }) => settings.brokers === 1))
+    throw new UsageError('--min-isr needs three brokers', 'remove --brokers 1');
   if (Math.round(Number(planned.rate) * planned.seconds) === 0)
     throw new UsageError('no buyer would arrive', 'use a higher rate or a longer test');
   // An experiment measures its baseline twice per round. A load test has exactly its repeats.
@@ -111,31 +115,33 @@ export function planLoad(given: LoadOptions, args: readonly string[], note: (lin
   // They describe the temporary shop.
   const notes = target === undefined ? plan.notes : [];
   const thresholds = withDefaults(load.thresholds, load.findsPace ? [PACE_THRESHOLD] : guardsOf(planned));
-  const compareForMs = timeLimitOf(plan, options);
+  const compareForMs = timeLimitOf({ ...plan, load }, options);
   const overtimeMs = compareForMs && options.for === undefined ? OVERTIME_MS * plan.cells.length : undefined;
   return { ...plan, order, notes, load: { ...load, thresholds, compareForMs, overtimeMs } };
 }
 
-/** Returns undefined if the test has exactly its repeats. Faults and modes do not ask which value is faster. */
-function timeLimitOf({ cells, dimensions }: Plan, options: LoadOptions): number | undefined {
-  const asksSpeed =
+/** Returns undefined if the run has exactly its repeats. Only a list that is measured in bursts has a time limit. */
+function timeLimitOf(plan: Plan, options: LoadOptions): number | undefined {
+  const { cells, dimensions } = plan;
+  const takesBursts =
     cells.length > 1 &&
     dimensions.some(({ name }) => name !== 'mode') &&
-    cells.every(({ settings }) => settings.fault === 'none');
-  if (!asksSpeed && options.for !== undefined)
-    throw new UsageError('--for needs a list of other values than modes, and no fault', 'use --duration or --repeats');
-  if (!asksSpeed || (options.repeats ?? options.startAt) !== undefined) return undefined;
+    cells.every(({ settings }) => settings.fault === 'none') &&
+    ticketingLevel().takesTurns?.(plan) === true;
+  if (!takesBursts && options.for !== undefined)
+    throw new UsageError('--for needs a list that is measured in bursts', 'use --repeats instead');
+  if (!takesBursts || (options.repeats ?? options.startAt) !== undefined) return undefined;
   return 1000 * (options.for ?? cells.reduce((sum, { settings }) => sum + COMPARE_SECONDS + settings.seconds, 0));
 }
 
 /** A list of modes is the experiment "With and without the log". The database stalls, unless it is slow instead. */
 function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
-  const { mode, target, findLimit, stages, arrivals, duration, workPerSeat, kill } = options;
+  const { mode, target, findLimit, stages, arrivals, duration, workPerSeat } = options;
   if (mode === undefined || target !== undefined || findLimit || (listsOf(options)['mode']?.length ?? 0) < 2) return {};
   const hasCurve = (stages ?? arrivals ?? options.fans) !== undefined;
   return {
     ...(!hasCurve && { rate: '20', ...(duration === undefined && { seconds: '12' }) }),
-    ...((workPerSeat ?? kill) === undefined && { fault: ['stall-postgres'] }),
+    ...(workPerSeat === undefined && { fault: ['stall-postgres'] }),
   };
 }
 
@@ -143,10 +149,9 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
   const { curve, target } = load;
   const { crowd, patience, mix = crowd ? 'pairs=0' : undefined } = options;
   const {
-    kill = [],
     fault = [],
     warmUp = defaultWarmUp(options),
-    brokers = options.replicaDistance === undefined ? '1' : '3',
+    brokers = (options.replicaDistance ?? options.minIsr) === undefined ? '1' : '3',
   } = options;
   const { partitions, acks, workers, seats, connections, seed, think } = options;
   const duration = curve === undefined ? 0 : Math.ceil(curveSeconds(curve));
@@ -154,16 +159,18 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, string
     ...{ partitions, acks, workers, seats, mix, connections, seed, think, brokers, patience },
     level: 'ticketing',
     repeats: options.repeats ?? 1,
-    profile: options.profile ?? defaultProfile(options, load),
-    rate: curve === undefined ? (options.rate ?? SEARCH.rate) : Math.ceil(curveSchedule(curve).count / duration),
-    seconds: curve === undefined ? (options.seconds ?? options.duration ?? SEARCH.seconds) : duration,
+    profile: options.profile ?? defaultProfile(options),
+    rate:
+      curve === undefined ? (options.rate ?? FIRST_RATE_OF_SEARCH) : Math.ceil(curveSchedule(curve).count / duration),
+    seconds: curve === undefined ? (options.seconds ?? options.duration ?? DEFAULT_SECONDS) : duration,
     'warm-up': target === undefined ? warmUp : 0,
-    fault: [...fault, ...kill].join('+') || 'none',
+    fault: fault.join('+') || 'none',
     durability: durabilityOf(options, load),
     'keep-alive': options.keepAlive ? 'on' : 'off',
     crowd: crowd ? 'on' : 'off',
-    'queue-pace': load.findsPace ? undefined : options.pace,
+    pace: load.findsPace ? undefined : options.pace,
     dates: datesOf(options, load),
+    'min-isr': options.minIsr,
     apis: options.apis,
     key: options.key,
     mode: options.mode,
@@ -192,7 +199,7 @@ function fanSettings(options: LoadOptions): Record<string, string | number> {
     mix,
     think = FANS.think,
     patience = FANS.patience,
-    duration = SEARCH.seconds,
+    duration = DEFAULT_SECONDS,
     seconds = duration,
   } = options;
   const settings = { profile: 'fans', think, patience, mix: mix === undefined ? FANS.mix : `${FANS.mix}+${mix}` };
@@ -200,10 +207,9 @@ function fanSettings(options: LoadOptions): Record<string, string | number> {
   return { ...settings, rate: fans / inputAt('--seconds', () => settingDefinitions.seconds.parse(seconds)) };
 }
 
-/** Commands that earlier releases accepted keep their buyers. */
-function defaultProfile({ crowd, think }: LoadOptions, { curve, target, event, findsLimit }: LoadPlan): string {
-  const isPlain = [curve, target, event, findsLimit].every((value) => value === undefined);
-  return think === undefined && (isPlain || crowd) ? 'constant' : 'page';
+/** Each buyer of a crowd sends one order, wherever the shop runs. */
+function defaultProfile({ target, crowd }: LoadOptions): string {
+  return target === undefined || crowd ? 'constant' : 'page';
 }
 
 function defaultWarmUp({ crowd, rate, findLimit }: LoadOptions): number {
@@ -229,7 +235,7 @@ function guardsOf(settings: Settings): Threshold[] {
 function listsOf(options: LoadOptions): Record<string, string[]> {
   const lists: Record<string, string[]> = {};
   for (const [option, text] of Object.entries(options)) {
-    const name = SETTING_NAMES[option] ?? flag(option).slice(2);
+    const name = option === 'duration' ? 'seconds' : flag(option).slice(2);
     if (typeof text !== 'string' || !Object.hasOwn(settingDefinitions, name)) continue;
     const { parse, accepts }: SettingDefinition = settingDefinitions[name as keyof typeof settingDefinitions];
     const accept = (value: string): boolean => {
@@ -254,7 +260,7 @@ function listsOf(options: LoadOptions): Record<string, string[]> {
       const expected =
         {
           rate: 'a number above 0, such as 500 or 0.5',
-          'queue-pace': `find or ${accepts}`,
+          pace: `find or ${accepts}`,
           key: `one of ${partitionKeyTypes.join(', ')}`,
         }[name] ?? accepts;
       const hint = values.every(accept)
@@ -272,7 +278,7 @@ function listsOf(options: LoadOptions): Record<string, string[]> {
 export function parseThresholds(texts: readonly string[], findsLimit = false): Threshold[] {
   const known = findsLimit
     ? Object.keys(loadReaders)
-    : [...new Set([...Object.keys(loadReaders), ...thresholdNames(ticketingLevel())])];
+    : [...new Set([...Object.keys(loadReaders), ...LOAD_FIGURES, ...thresholdNames(ticketingLevel())])];
   return texts.map((text) => {
     const threshold = inputAt('--threshold', () => parseThreshold(text));
     if (!known.includes(threshold.name)) throw unknownName('threshold', threshold.name, known);
@@ -305,7 +311,7 @@ function checkCombination(options: LoadOptions): void {
     given('rate', 'seconds', 'duration', 'findLimit'),
     'both determine the arrivals, so choose one',
   );
-  exclude(given('findLimit'), given('shard', 'fault', 'kill'), 'find the limit first, and then use --rate instead');
+  exclude(given('findLimit'), given('shard', 'fault'), 'find the limit first, and then use --rate instead');
   if (options.target === undefined) exclude(given('seats'), given('event'), 'the event file has the seats');
   const fans = hasFans(options) ? [...given('fans'), '--profile fans'] : [];
   exclude(
@@ -322,11 +328,7 @@ function checkCombination(options: LoadOptions): void {
   );
   if (findsPace(options) && fans.length === 0)
     throw new UsageError('--pace find needs --fans', 'use it as in --fans 12000 --seats 20000 --pace find');
-  exclude(
-    findsPace(options) ? ['--pace find'] : [],
-    given('fault', 'kill'),
-    'find the pace first, and then use its number',
-  );
+  exclude(findsPace(options) ? ['--pace find'] : [], given('fault'), 'find the pace first, and then use its number');
   exclude(given('pace'), given('shard'), 'set the pace in the console of the shop instead');
   if (fans.length === 0) need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
@@ -336,14 +338,10 @@ function checkCombination(options: LoadOptions): void {
     'a temporary shop has one generator, and always gets the full audit',
   );
   need(given('shard'), 'startAt', 'give all shards the same time, such as the value of $(($(date +%s) + 60))');
-  if (given('fans', 'stages', 'arrivals', 'findLimit').length > 0) return;
-  const missing = (['rate', 'seconds'] as const).find(
-    (name) => options[name] === undefined && (name === 'rate' || options.duration === undefined),
-  );
-  if (missing !== undefined)
+  if (given('rate', 'fans', 'stages', 'arrivals', 'findLimit').length === 0)
     throw new UsageError(
-      `required option '--${missing} <n>' not specified`,
-      'use --rate with --seconds or --duration, or --fans, --stages, --arrivals or --find-limit',
+      "required option '--rate <n>' not specified",
+      'use --rate, --fans, --stages, --arrivals or --find-limit',
     );
 }
 

@@ -1,29 +1,23 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
-  answerOutput,
-  type Attempt,
+  buyersText,
   callerPath,
-  checkMachineIsFree,
   commandLine,
   ExitCode,
-  exitCodeOf,
   findRun,
-  headline,
-  judgeThresholds,
   junitReport,
   type LabEvent,
-  limitOf,
-  mainAttempt,
+  type LoadResult,
+  loadResultOf,
   maxOpenFiles,
   mergeShards,
+  resultJson,
   RunFolder,
   runLab,
-  type RunSummary,
   type ShopAccess,
   simulatedIn,
-  summarizeRun,
-  terminalReport,
+  terminalLoadReport,
   ticketingLevel,
   writeReports,
 } from '@seatlog/load-tests';
@@ -48,9 +42,9 @@ export async function runLoad(context: Context, options: LoadOptions, args: read
     target === undefined ? {} : accessTo(target, check ?? (shard === undefined ? undefined : 'outside'), env);
   checkOpenFiles(plan, maxOpenFiles(), context.note);
   checkJunitFile(options.junit);
-  const access = { ...shop, judgesSeconds: options.json === true && shop.simulated !== undefined };
-  if (target === undefined) checkMachineIsFree();
-  else noteIgnoredProxy(context, target);
+  const access = { ...shop, measuresSeconds: options.json === true && shop.simulated !== undefined };
+  if (target !== undefined) noteIgnoredProxy(context, target);
+  for (const text of new Set(plan.cells.map(({ settings }) => buyersText(settings)))) context.note(text);
   const simulated = simulatedIn({ plan, attempts: [] });
   if (simulated !== null) context.note(`simulated: ${simulated}`);
   const folder = RunFolder.create(plan, rootOf(options));
@@ -124,88 +118,33 @@ async function printResultAfter(
 ): Promise<number | null> {
   const errors: unknown[] = [];
   await work.catch((error: unknown) => errors.push(error));
-  const write = (file: string, text: string): void => {
-    try {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, text);
-    } catch (error) {
-      errors.push(error);
-    }
-  };
-  const summary = summarizeRun(folder.read());
-  const attempt = mainAttempt(summary);
-  if (options.junit !== undefined) write(callerPath(options.junit), junitReport(summary));
-  if (attempt === undefined) {
-    if (errors.length > 0) throw errors[0];
-    return null;
+  const run = folder.read();
+  const measured = loadResultOf(run);
+  try {
+    if (options.junit !== undefined) writeFile(callerPath(options.junit), junitReport(measured));
+  } catch (error) {
+    errors.push(error);
   }
-  const result = loadOutput(folder, summary, attempt);
-  const json = (): string =>
-    JSON.stringify(
-      errors.length === 0 ? result : { ...result, ok: false, exitCode: ExitCode.NO_RESULT },
-      (key, value: unknown) => (key === 'histogram' ? undefined : value),
-    );
-  write(result.file, `${json()}\n`);
-  const footer = `${verdictText(result.exitCode, attempt)}. Report: ${result.report}`;
-  printOutcome(context, options, (isResultLast) => terminalReport(summary, { footer, isResultLast }), json());
+  if (run.attempts.length > 0) {
+    const result = errors.length === 0 ? measured : { ...measured, ok: false, exitCode: ExitCode.NO_RESULT };
+    const report = join(folder.path, 'report.html');
+    const footer = `${outcomeText(measured)}. Report: ${report}`;
+    const text = (isResultLast: boolean): string => terminalLoadReport(result, { footer, isResultLast });
+    printOutcome(context, options, text, resultJson({ ...result, folder: folder.path, report }));
+  }
   if (errors.length > 0) throw errors[0];
-  return result.exitCode;
+  return run.attempts.length > 0 ? measured.exitCode : null;
 }
 
-function verdictText(exitCode: number, { check, counts, fault }: Attempt): string {
+function writeFile(file: string, text: string): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}
+
+function outcomeText({ exitCode, outcome, check, orders }: LoadResult): string {
   const name = check === 'full' ? 'audit' : 'check from outside';
   if (exitCode === ExitCode.INTERRUPTED) return '! interrupted';
-  if (exitCode === ExitCode.NO_RESULT) return fault?.noEffect === undefined ? '✗ no result' : '! inconclusive';
-  if (exitCode === ExitCode.UNEXPECTED) return counts.acked === 0 ? '✗ failed' : `✗ ${name} failed`;
+  if (exitCode === ExitCode.NO_RESULT) return outcome === 'inconclusive' ? '! inconclusive' : '✗ no result';
+  if (exitCode === ExitCode.UNEXPECTED) return orders.accepted === 0 ? '✗ failed' : `✗ ${name} failed`;
   return exitCode === ExitCode.OK ? `✓ ${name} passed` : `✗ ${name} passed, but a threshold was missed`;
-}
-
-function loadOutput(folder: RunFolder, summary: RunSummary, attempt: Attempt) {
-  const { counts, latencyMs, figures, verdict, violations, cpuMsPerThousand, failures = [], steps = [] } = attempt;
-  const { load, seed } = summary.plan;
-  const { text, detail } = headline(summary);
-  const exitCode = exitCodeOf(summary);
-  return {
-    /** Whether the test was complete, its checks passed and its thresholds held. */
-    ok: exitCode === ExitCode.OK,
-    exitCode,
-    interrupted: exitCode === ExitCode.INTERRUPTED || attempt.isInterrupted === true,
-    name: summary.plan.name,
-    headline: `${text} ${detail}`,
-    grade: summary.grade.name as string,
-    ...{ seed, counts, latencyMs, figures, verdict, violations, cpuMsPerThousand, failures, steps },
-    /** `lost` and `waiting` are null if the check cannot tell. */
-    orders: {
-      accepted: counts.acked,
-      lost: verdict.lost?.found ?? null,
-      waiting: attempt.unfinished?.waiting ?? null,
-      notConfirmed: attempt.unfinished?.notConfirmed ?? 0,
-      acceptedAfterLeaving: figures['acceptedAfterLeaving'] ?? 0,
-    },
-    shop: attempt.shop ?? null,
-    /** The simulated waiting in words, or null. */
-    simulated: simulatedIn(summary),
-    /** The other keys describe the repeat with the worst result, and among equals the one with the median p99. */
-    repeats: summary.attempts.map((one) => ({ counts: one.counts, figures: one.figures, latencyMs: one.latencyMs })),
-    /** One entry for each value of a list. The other keys describe the value with the worst result. */
-    values: summary.cells.length < 2 ? [] : summary.cells.map((cell) => valueOutput(summary, cell)),
-    /** The answer of a list, or null. */
-    comparison: answerOutput(summary),
-    /** Only with fans. Their times are among the `figures`. */
-    rehearsal: attempt.rehearsal ?? null,
-    bottleneck: attempt.bottleneck ?? null,
-    /** They add up to the time from an order to its confirmation. */
-    stages: attempt.stages ?? [],
-    check: attempt.check ?? null,
-    thresholds: load?.findsLimit ? [] : judgeThresholds(load?.thresholds ?? [], attempt),
-    limitPerSecond: limitOf(attempt).held?.offeredPerSecond ?? null,
-    folder: folder.path,
-    report: join(folder.path, 'report.html'),
-    file: join(folder.path, 'spike.json'),
-  };
-}
-
-function valueOutput({ plan }: RunSummary, { cell, attempts }: RunSummary['cells'][number]) {
-  const { counts, figures, latencyMs, bottleneck, stages } = mainAttempt({ plan, attempts }) ?? {};
-  return { cell, counts, figures, latencyMs, bottleneck, stages };
 }

@@ -9,19 +9,18 @@ export interface ControlRequest {
   readonly method?: string;
   /** Sent as JSON. */
   readonly body?: unknown;
-  readonly headers?: Readonly<Record<string, string>>;
   /** Replaces the timeout. */
   readonly signal?: AbortSignal;
 }
 
 /** Sends a request to the stage or the lab. Their errors are passed on to the client of the console. */
 export async function requestControl(name: string, url: URL, key: string, request: ControlRequest): Promise<Response> {
-  const { method = 'GET', body = {}, headers, signal = peerTimeout(TIMEOUT_MS) } = request;
+  const { method = 'GET', body = {}, signal = peerTimeout(TIMEOUT_MS) } = request;
   if (isDeeperThan(body, MAX_DEPTH))
     throw new BadRequestException(`The body is nested more than ${MAX_DEPTH} levels deep.`);
   const response = await fetch(url, {
     method,
-    headers: { ...headers, authorization: `Bearer ${key}`, 'content-type': 'application/json' },
+    headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
     body: method === 'GET' || method === 'HEAD' ? null : JSON.stringify(body),
     signal,
   }).catch((cause: unknown) => {

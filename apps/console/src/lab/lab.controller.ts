@@ -8,19 +8,18 @@ import { LabModeGuard } from '../http/lab-mode.guard.ts';
 import { StreamService } from '../stream/stream.service.ts';
 
 const INTERVAL_MS = 500;
-const NO_LAB =
-  'This console has no lab. Use `seatlog demo`, or set LAB_URL to the address that `npx seatlog lab serve` prints.';
+const NO_LAB = 'This console has no lab. Use `seatlog demo`, or run `seatlog lab` in a terminal.';
 const REPORT_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
 
 /**
- * Forwards requests to `seatlog lab serve`, or to the stage, which has the same routes. A run survives this console,
- * but not that process. `seatlog lab resume` continues it.
+ * Forwards requests to the lab of the stage. A run survives this console, but not the stage.
+ * `seatlog lab resume` continues it.
  */
 @Controller('api/lab')
 export class LabController {
   constructor(
     @Inject(CONFIGURATION)
-    private readonly configuration: Pick<Configuration, 'LAB_URL' | 'STAGE_URL' | 'STAGE_KEY' | 'OPERATOR_SECRET'>,
+    private readonly configuration: Pick<Configuration, 'STAGE_URL' | 'STAGE_KEY' | 'OPERATOR_SECRET'>,
     stream: StreamService,
   ) {
     stream.poll('lab', INTERVAL_MS, async (id) => (await this.#request(`/lab/runs/${encodeURIComponent(id)}`)).json());
@@ -37,13 +36,12 @@ export class LabController {
     return this.#forward(request, reply);
   }
 
-  async #forward({ method, url, headers, body }: FastifyRequest, reply: FastifyReply): Promise<void> {
+  async #forward({ method, url, body }: FastifyRequest, reply: FastifyReply): Promise<void> {
     const closed = new AbortController();
     reply.raw.once('close', () => closed.abort());
     const response = await this.#request(url.slice('/api'.length), {
       method,
       body,
-      headers: { 'last-event-id': String(headers['last-event-id'] ?? '') },
       signal: closed.signal,
     });
     await reply
@@ -54,13 +52,12 @@ export class LabController {
   }
 
   #request(path: string, request: ControlRequest = {}): Promise<Response> {
-    const { STAGE_URL, LAB_URL = STAGE_URL, OPERATOR_SECRET = '', STAGE_KEY = OPERATOR_SECRET } = this.configuration;
-    const key = LAB_URL === STAGE_URL ? STAGE_KEY : '';
-    if (LAB_URL === undefined) throw new NotFoundException(NO_LAB);
-    const { origin, searchParams } = new URL(LAB_URL);
+    const { STAGE_URL, OPERATOR_SECRET = '', STAGE_KEY = OPERATOR_SECRET } = this.configuration;
+    if (STAGE_URL === undefined) throw new NotFoundException(NO_LAB);
+    const { origin } = new URL(STAGE_URL);
     const url = new URL(path, origin);
-    // The token must not be sent anywhere else, whatever the path contains.
+    // The key must not be sent anywhere else, whatever the path contains.
     if (!url.href.startsWith(`${origin}/lab/`)) throw new NotFoundException();
-    return requestControl('The lab', url, searchParams.get('token') ?? key, request);
+    return requestControl('The lab', url, STAGE_KEY, request);
   }
 }

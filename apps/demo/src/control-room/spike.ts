@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { type AcceptedOrder, commandLine, labDirectory, type LabEvent } from '@seatlog/load-tests';
+import { type AcceptedOrder, commandLine, labDirectory, type LabEvent, type LoadResult } from '@seatlog/load-tests';
 import { programFile } from '@seatlog/local-stack';
 import type { SpikeSecond, SpikeStatus } from '@seatlog/contracts';
 import { FileTail } from '../logs/file-tail.ts';
@@ -31,20 +31,18 @@ interface Listener {
   addOrders(orders: readonly SpikeOrder[]): void;
 }
 
-type OutputLine =
-  | LabEvent
-  | { readonly type?: undefined; readonly headline: string; readonly orders?: { readonly notConfirmed: number } };
+type OutputLine = LabEvent | (LoadResult & { readonly type?: undefined });
 
 /** Only the buyers of the page can wait for their turn. */
 function buyersOf({ isDirect, ownConnections, waitingRoom }: SpikeRequest): readonly string[] {
-  if (ownConnections === true) return ['--crowd', ...(waitingRoom ? BUYERS : [])];
+  if (ownConnections === true) return ['--crowd', ...(waitingRoom ? ['--profile', 'page', ...BUYERS] : [])];
   return isDirect === true ? DIRECT_BUYERS : BUYERS;
 }
 
 /** A run of `seatlog load` against the demo itself (L11). */
 export class Spike {
   status: SpikeStatus;
-  /** Whether its report has orders without a decision, so that its headline can become untrue. */
+  /** Whether its report has orders without a decision, so that its verdict can become untrue. */
   leftOrdersOpen = false;
   readonly startedAt = Date.now();
   readonly ended: Promise<void>;
@@ -107,8 +105,8 @@ export class Spike {
 
   #handle(line: OutputLine): void {
     if (line.type === undefined) {
-      this.leftOrdersOpen = (line.orders?.notConfirmed ?? 0) > 0;
-      if (!this.#stopping.signal.aborted) this.#update({ state: 'finished', outcome: line.headline });
+      this.leftOrdersOpen = line.orders.accepted > (line.orders.confirmed ?? 0) + (line.figures['lateRejections'] ?? 0);
+      if (!this.#stopping.signal.aborted) this.#update({ state: 'finished', outcome: line.verdict.join(' ') });
     } else if (line.type === 'planned') {
       this.#orders = new FileTail(join(labDirectory(), line.run, 'orders.jsonl'));
       this.#update({ run: line.run });

@@ -1,7 +1,4 @@
-/**
- * What `seatlog lab serve` provides under `/lab`, and the console under `/api/lab`. Sentences and formatted figures come
- * from the lab, so that the page, the terminal and the report agree.
- */
+/** What the stage provides under `/lab`, and the console under `/api/lab`. The results of a run are in its report. */
 
 export interface LabSetting {
   readonly name: string;
@@ -79,67 +76,4 @@ export interface LabRun extends LabRunSummary {
   } | null;
   /** The latest steps and faults, oldest first. */
   readonly messages: readonly string[];
-}
-
-export interface LabFigure {
-  readonly median: number;
-  readonly low: number;
-  readonly high: number;
-  /** Such as `13 ms`. */
-  readonly text: string;
-  /** Such as `(12–15)`. */
-  readonly range: string;
-  /** Against the baseline, or against the compared run. */
-  readonly comparison: string;
-  readonly compared: Pick<LabFigure, 'median' | 'low' | 'high'> | null;
-}
-
-export interface LabOutcome {
-  /** Null if it could not be determined. */
-  readonly found: number | null;
-  readonly asExpected: boolean | null;
-  /** What the compared run found. */
-  readonly compared?: number | null | undefined;
-}
-
-export interface LabCell {
-  readonly label: string;
-  readonly fault: string;
-  /** One for each of `LabResults.dimensions`. */
-  readonly values: readonly string[];
-  readonly examined: number;
-  readonly verdict: Readonly<Record<string, LabOutcome>>;
-  readonly figures: Readonly<Record<string, LabFigure>>;
-  /** Its latest attempt, if that has a series. */
-  readonly timeline: {
-    readonly ackedPerSecond: readonly number[];
-    readonly lost: number | null;
-    readonly fault: { readonly atMs: number; readonly leaderlessMs: number | null } | null;
-  } | null;
-}
-
-/** `GET /lab/runs/:id/results`, optionally with `?compare=<id>`. */
-export interface LabResults {
-  readonly headline: string;
-  readonly detail: string;
-  readonly grade: string;
-  /** Only a question about speed shows its grade. */
-  readonly asks: 'speed' | 'correctness';
-  readonly unit: 'order' | 'record';
-  /** Settings that vary, except the fault. */
-  readonly dimensions: readonly string[];
-  readonly verdicts: readonly string[];
-  /** The most important one first. */
-  readonly figures: readonly { readonly name: string; readonly label: string }[];
-  readonly cells: readonly LabCell[];
-  /** Of the latest attempt of a replay with one cell. */
-  readonly findings: readonly {
-    readonly statement: string;
-    readonly expected: string;
-    readonly found: string;
-    readonly held: boolean;
-  }[];
-  /** Failed attempts and checks. */
-  readonly problems: readonly string[];
-  readonly notes: readonly string[];
 }

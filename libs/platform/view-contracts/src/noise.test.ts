@@ -6,7 +6,6 @@ function compare(ratios: readonly number[], turns: number): Difference {
   const rates = Array.from({ length: turns }, (_, index) => (index % 2 === 0 ? 450 : 550));
   const [before, after] = [ratios.flatMap(() => rates), ratios.flatMap((ratio) => rates.map((rate) => ratio * rate))];
   return differenceOf('ratePerSecond', before, after, {
-    samples: 'turns',
     questions: 1,
     turnsByShop: ratios.map(() => turns),
   });
@@ -33,7 +32,6 @@ it('more shops narrow an interval that more turns cannot', () => {
 it('a rate that the load determines has no luck', () => {
   const rates = [30, 30, 30, 30, 30];
   const { interval } = differenceOf('ratePerSecond', rates, rates, {
-    samples: 'turns',
     questions: 1,
     turnsByShop: [5],
   });
@@ -43,7 +41,7 @@ it('a rate that the load determines has no luck', () => {
 it("one question has Student's interval of 95 %, whatever its answer", () => {
   for (const log of [0, 0.15, 1]) {
     const after = [-0.02, 0, 0.02].map((noise) => 100 * Math.exp(log + noise));
-    const { interval } = differenceOf('ratePerSecond', [100, 100, 100], after, { samples: 'turns', questions: 1 });
+    const { interval } = differenceOf('ratePerSecond', [100, 100, 100], after, { questions: 1 });
     expect(interval?.map(Math.log)).toEqual(
       [-4.303, 4.303].map((t) => expect.closeTo(log + (t * 0.02) / Math.sqrt(3), 4)),
     );

@@ -82,7 +82,7 @@ export interface OrderStage {
   readonly slowMs: number;
 }
 
-/** Where the orders of the last seconds spent their time, and what to change. */
+/** Where the orders of the last seconds spent their time. `text` has the largest stage and the hints of a load test. */
 export interface LiveVerdict {
   readonly stages: readonly OrderStage[];
   readonly text: string;

@@ -271,7 +271,12 @@ class StackStarter {
         // On a machine with few cores, the warm-up of each API slows down the start of all apps.
         deadlineFactor: apis.ports.length,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
-        environment: { GROUP_INSTANCE_ID: name, ...environment, ...ofService[service] },
+        environment: {
+          GROUP_INSTANCE_ID: name,
+          ...(service === 'reservation-worker' && { CLIENT_ID: name }),
+          ...environment,
+          ...ofService[service],
+        },
       };
       const server = await this.#step(name, () => startApp(options));
       this.#parts.add(server.process, service === 'booking-api' ? STOP_RANK.api : STOP_RANK.app);

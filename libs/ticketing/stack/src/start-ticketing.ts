@@ -66,7 +66,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     ...stack,
     restores,
     appEnvironment: {
-      // Only the pages, the ghost buyers and the profile `crowd` wait for their turn.
+      // Only the pages, the ghost buyers and the profile `queue` wait for their turn.
       WAITING_ROOM: 'off',
       // An empty value selects the default of the booking API.
       WARM_UP_ORDERS: expectsCrowd ? (process.env['WARM_UP_ORDERS'] ?? '') : '0',

@@ -18,7 +18,6 @@ import {
   MOST_ORDERS_SHARE,
   type Rehearsal,
 } from '../../../engine/run-folder/rehearsal.ts';
-import { partsOf } from '../../../engine/statistics/parts.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
 import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
@@ -52,7 +51,6 @@ export interface FansOptions extends Omit<ShoppersOptions, 'eventId'> {
 interface FansResult {
   readonly rehearsal: Rehearsal;
   readonly figures: Record<string, number>;
-  readonly parts: Record<string, number[]>;
   /** The time of each step, added up over all fans. */
   readonly stepsMs: Partial<Record<FanStep, number>>;
 }
@@ -161,18 +159,11 @@ export class Fans {
     const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
     if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
     figures['admittedFans'] = this.#times.get('turn')?.length ?? 0;
-    const gapsMs = this.#ticketsMs.map((ms, index) => ms - (this.#ticketsMs[index - 1] ?? 0));
-    // The last part waits for abandoned baskets.
-    const paces = partsOf(gapsMs, (part) => (1000 * part.length) / sum(part)).slice(0, -1);
-    const parts: FansResult['parts'] = { pacePerSecond: paces };
-    for (const [name, times] of this.#times) {
-      Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
-      parts[`${name}P50Ms`] = partsOf(times);
-    }
+    for (const [name, times] of this.#times) Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
     const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
     const stepsMs = Object.fromEntries(Object.keys(FAN_STEPS).map((step) => [step, sum(this.#times.get(step) ?? [])]));
-    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, parts, stepsMs };
+    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, stepsMs };
   }
 
   #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {

@@ -22,7 +22,7 @@ import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FanActivity } from '../../../engine/run-folder/rehearsal.ts';
 import { allTakenText } from '../../../engine/statistics/numbers.ts';
-import { parseApiName, parseSteps } from '../causes/order-stages.ts';
+import { parseApiName, parseSteps } from '../measures/order-stages.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
 import { Crowd, FreeSeats } from './queue-buyers.ts';
 import { DirectBuyers } from './direct-buyers.ts';

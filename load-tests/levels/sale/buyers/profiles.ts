@@ -26,7 +26,7 @@ const constant: Profile = { ramp: 'constant', choice: 'distinct', cancelling: 0,
 
 export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   constant,
-  spike: { ...constant, ramp: 'spike' },
+  peak: { ...constant, ramp: 'spike' },
   'opening-rush': { ...constant, ramp: 'spike', seats: 5000 },
   'hot-seat': { ...constant, seats: 1 },
   zipf: { ...constant, choice: 'zipf' },
@@ -34,7 +34,7 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   'abandoned-holds': { ...constant, abandoning: 0.5 },
   'cancel-and-rebuy': { ...constant, cancelling: 0.75 },
   soak: { ...constant, cancelling: 0.5, abandoning: 0.1 },
-  crowd: { ...constant, seats: 5000, queues: true },
+  queue: { ...constant, seats: 5000, queues: true },
   'queue-polls': { ...constant, seats: 1, polls: 10 },
   page: { ...constant, queues: true, shops: true },
   fans: { ...constant, queues: true, shops: true },

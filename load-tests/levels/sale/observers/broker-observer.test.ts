@@ -2,10 +2,7 @@ import { expect, it } from 'vitest';
 import { compareBrokers, type Probe } from './broker-observer.ts';
 
 /** `change` says how the response of a broker differs from an immediate one with the complete log. */
-function compare(
-  change: (broker: number, round: number) => { ms?: number; missing?: number },
-  time: 'slowResponseMs' | 'busyMs' = 'slowResponseMs',
-) {
+function compare(change: (broker: number, round: number) => { ms?: number; missing?: number }) {
   const rounds = Array.from({ length: 20 }, (_, round) => {
     const at = 100 * round;
     const probes = [1, 2, 3].map((id): [number, Probe] => {
@@ -14,24 +11,26 @@ function compare(
     });
     return { at, probes: new Map(probes) };
   });
-  const { brokers = [], replicasBehind } = compareBrokers(rounds, 2000);
-  return [brokers.map((one) => one[time]), brokers.map((one) => one.timesBehindAlone), replicasBehind];
+  const brokers = compareBrokers(rounds, 2000);
+  return [brokers.map(({ response }) => response?.slowMs), brokers.map(({ behindShare }) => behindShare)];
 }
 
 it('tells a broker that pauses or lags from followers that lag together', () => {
-  expect(compare((id, round) => ({ ms: id === 2 && round < 4 ? 600 : 1 }))).toEqual([[1, 600, 1], [0, 0, 0], 0]);
-  expect(compare((id, round) => ({ missing: id === 3 ? round % 2 : 0 }))).toEqual([[1, 1, 1], [0, 0, 10], 10]);
-  expect(compare((id, round) => ({ missing: id > 1 ? round % 2 : 0 }))).toEqual([[1, 1, 1], [0, 0, 0], 10]);
+  expect(compare((id, round) => ({ ms: id === 2 && round < 4 ? 600 : 1 }))).toEqual([
+    [1, 600, 1],
+    [0, 0, 0],
+  ]);
+  expect(compare((id, round) => ({ missing: id === 3 ? round % 2 : 0 }))).toEqual([
+    [1, 1, 1],
+    [0, 0, 0.5],
+  ]);
+  expect(compare((id, round) => ({ missing: id > 1 ? round % 2 : 0 }))).toEqual([
+    [1, 1, 1],
+    [0, 0, 0],
+  ]);
   // Its retention has deleted a segment that the others still have.
-  expect(compare((id) => ({ missing: id === 3 ? 500 : 0 }))).toEqual([[1, 1, 1], [0, 0, 0], 0]);
-});
-
-it('leaves out the rounds in which the whole machine has paused', () => {
-  const pauseMs = (id: number, round: number) => (round < 4 ? 300 : id === 2 && round % 2 === 0 ? 600 : 1);
-  expect(compare((id, round) => ({ ms: pauseMs(id, round) }))[0]).toEqual([1, 600, 1]);
-});
-
-it('tells a busy broker from one that is far away from the test', () => {
-  const responseMs = (id: number, round: number) => [1, 80, 1 + 20 * (round % 5)][id - 1]!;
-  expect(compare((id, round) => ({ ms: responseMs(id, round) }), 'busyMs')[0]).toEqual([0, 0, 40]);
+  expect(compare((id) => ({ missing: id === 3 ? 500 : 0 }))).toEqual([
+    [1, 1, 1],
+    [0, 0, 0],
+  ]);
 });

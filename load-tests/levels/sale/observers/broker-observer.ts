@@ -1,22 +1,20 @@
 /**
- * Asks each broker for the sizes of its logs several times a second, so that a verdict can name the one that pauses or
+ * Asks each broker for the sizes of its logs several times a second, so that a report shows the one that pauses or
  * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
  */
 import { reservationEvents } from '@seatlog/booking';
 import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import { median } from '../../../engine/statistics/median.ts';
 import { createQuietClient } from '../../faults/quiet-client.ts';
-import { absentBrokersOf, outagesOf, type StuckReplica } from '../causes/broker-outages.ts';
-import type { ShopSigns } from '../causes/measured-sale.ts';
-import { slowMeanOf } from '../causes/members.ts';
-import { MEMBER } from '../causes/thresholds.ts';
+import { outagesOf, type StuckReplica } from '../measures/broker-outages.ts';
+import type { BrokerSigns, ShopSigns } from '../measures/measured-sale.ts';
+import { timesOf } from '../measures/order-stages.ts';
 import { PartitionObserver } from './partition-observer.ts';
 
 /** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
 const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
-/** Enough for the longest test that the control room judges, and for the last hour of any other. */
+/** Enough for the longest test that the control room shows, and for the last hour of any other. */
 const MAX_ROUNDS = 10_000;
 const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
@@ -66,23 +64,13 @@ export class BrokerObserver implements AsyncDisposable {
     const now = steadyNow();
     const { states, configs } = this.#partitions;
     const recent = this.#rounds.filter(({ at }) => at >= from - LOOK_BACK_MS);
-    const outages = outagesOf(states, stuckReplicas(recent), configs.minInsyncReplicas, now);
-    const absent = absentBrokersOf(
-      states.filter(({ at }, index) => at <= to && (states[index + 1]?.at ?? now) >= from),
-    );
-    const { brokers, replicasBehind } = compareBrokers(
-      recent.filter(({ at }) => at >= from && at <= to),
-      now,
-    );
+    const during = recent.filter(({ at }) => at >= from && at <= to);
     return {
       workerNames: this.#workerNames,
       ...configs,
-      outages: states.some(({ partitions }) => partitions.length > 0)
-        ? outages.filter((outage) => outage.to >= from - LOOK_BACK_MS)
-        : undefined,
-      brokers: brokers?.filter(({ id }) => !absent.includes(id)),
-      absentBrokers: absent,
-      replicasBehind,
+      states: states.filter((_, index) => (states[index + 1]?.at ?? now) >= from - LOOK_BACK_MS),
+      outages: outagesOf(states, stuckReplicas(recent), configs.minInsyncReplicas, now),
+      brokers: compareBrokers(during, now),
     };
   }
 
@@ -150,44 +138,20 @@ function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
 }
 
 /** Pure. Returns nothing unless some broker has responded. */
-export function compareBrokers(rounds: readonly Round[], now: number): Pick<ShopSigns, 'brokers' | 'replicasBehind'> {
-  if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return {};
-  const behind = replicasBehind(rounds);
-  const calm = calmRounds(rounds, now);
-  const brokers = [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
+export function compareBrokers(rounds: readonly Round[], now: number): BrokerSigns[] {
+  if (!rounds.some(({ probes }) => probes.values().some(({ sizes }) => sizes !== undefined))) return [];
+  const aloneBehind = replicasOf(rounds)
+    .map((replicas) => replicas.filter(({ isBehind }) => isBehind))
+    .flatMap((behind) => (behind.length === 1 ? behind : []));
+  return [...(rounds[0]?.probes.keys() ?? [])].map((id) => ({
     id,
-    slowResponseMs: slowMeanOf(calm.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
-    busyMs: busyMsOf(
-      rounds.flatMap(({ probes }) => probes.get(id) ?? []),
-      now,
-    ),
-    timesBehindAlone: behind.filter((ids) => ids.length === 1 && ids[0] === id).length,
+    response: timesOf(rounds.map(({ at, probes }) => (probes.get(id)?.endedAt ?? now) - at)),
+    behindShare: new Set(aloneBehind.flatMap(({ broker, at }) => (broker === id ? at : []))).size / rounds.length,
   }));
-  return { brokers, replicasBehind: behind.length };
-}
-
-function busyMsOf(probes: readonly Probe[], now: number): number {
-  const times = probes.map(({ sentAt, endedAt = now }) => endedAt - sentAt);
-  return median(times) - Math.min(...times);
-}
-
-/** A pause of the whole machine delays all brokers, and would hide the one that pauses alone. */
-function calmRounds(rounds: readonly Round[], now: number): Round[] {
-  const fastestMs = ({ at, probes }: Round): number =>
-    Math.min(...probes.values().map(({ endedAt = now }) => endedAt - at));
-  const limitMs = rounds.map(fastestMs).sort((a, b) => a - b)[Math.floor(MEMBER.calmShare * rounds.length)] ?? Infinity;
-  return rounds.filter((round) => fastestMs(round) <= limitMs);
-}
-
-/** Returns the brokers that lacked records, for each round and partition in which any did. */
-function replicasBehind(rounds: readonly Round[]): number[][] {
-  return replicasOf(rounds)
-    .map((replicas) => replicas.flatMap(({ broker, isBehind }) => (isBehind ? broker : [])))
-    .filter((ids) => ids.length > 0);
 }
 
 /** Pure. Each one lasts from the first to the last round that has shown it, so the real time was a little longer. */
-export function stuckReplicas(rounds: readonly Round[]): StuckReplica[] {
+function stuckReplicas(rounds: readonly Round[]): StuckReplica[] {
   const behind = replicasOf(rounds).flatMap((replicas) => replicas.filter(({ isBehind }) => isBehind));
   return [...Map.groupBy(behind, ({ replica, size }) => `${replica} ${size}`).values()].flatMap(([first, ...later]) => {
     const to = later.at(-1)?.at;

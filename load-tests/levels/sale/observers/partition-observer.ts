@@ -1,5 +1,5 @@
 /**
- * Asks each broker for the leaders and the ISRs of the orders' partitions, so that a verdict can tell a failover from a
+ * Asks each broker for the leaders and the ISRs of the orders' partitions, so that a report can tell a failover from a
  * slow broker. The metadata alone cannot: it names a dead broker as the leader until the session timeout has passed.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -7,16 +7,14 @@ import { reservationEvents } from '@seatlog/booking';
 import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
 import { systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { ClusterState } from '../causes/broker-outages.ts';
-import type { ShopSigns } from '../causes/measured-sale.ts';
+import type { ClusterState } from '../measures/broker-outages.ts';
+import type { ShopSigns } from '../measures/measured-sale.ts';
 
 /** A broker that has not responded after this time is silent in this round. */
 const ROUND_MS = 250;
 /** Describing thousands of partitions that often would keep the brokers busy, so their rounds are longer. */
 const ROUND_MS_PER_PARTITION = 0.5;
-/** Every broker leads some of these. */
-const KEPT_PARTITIONS = 100;
-const MAX_STATES = 10_000;
+const MAX_STATES = 2000;
 const TIMEOUT_MS = 2000;
 
 type Configs = Pick<ShopSigns, 'minInsyncReplicas' | 'sessionTimeoutMs'>;
@@ -81,9 +79,7 @@ function stateOf(brokers: readonly Broker[], at: number): ClusterState {
   );
   const reports = brokers
     .flatMap(({ id, partitions = [] }) =>
-      partitions
-        .filter(({ partition }) => partition < KEPT_PARTITIONS)
-        .map((one) => ({ ...one, trust: silent.includes(id) ? 0 : id === one.leader ? 2 : 1 })),
+      partitions.map((one) => ({ ...one, trust: silent.includes(id) ? 0 : id === one.leader ? 2 : 1 })),
     )
     .sort((a, b) => a.partition - b.partition || (b.leaderEpoch ?? 0) - (a.leaderEpoch ?? 0) || b.trust - a.trust);
   const partitions = reports

@@ -1,5 +1,5 @@
-/** Samples what a shop reveals about itself, to explain a backlog or a loss. Whatever does not respond is left out. */
-import { availableParallelism, cpus } from 'node:os';
+/** Samples what a shop reveals about itself. Whatever does not respond is left out. */
+import { cpus } from 'node:os';
 import { systemSleep } from '@seatlog/runtime';
 import type { Acks } from '@seatlog/view-contracts';
 import pg from 'pg';
@@ -10,14 +10,15 @@ import { sum } from '../../../engine/statistics/sum.ts';
 import { fetchMetrics, metricValue, metricValues } from '../../checks/metrics.ts';
 import { AcksHistory } from '../shop/api-switches.ts';
 import { BrokerObserver } from './broker-observer.ts';
-import type { ShopSigns } from '../causes/measured-sale.ts';
+import type { SeenEvent, ShopSigns } from '../measures/measured-sale.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
 import { DatabaseClock } from './database-clock.ts';
 
 const INTERVAL_MS = 1000;
 /** Each sample says only whether a worker is in a transaction, so a share needs many. */
 const DATABASE_INTERVAL_MS = 230;
-const PEAK_SAMPLES = 5;
+/** The figure `longestQueryMs` also counts shorter ones. */
+const MIN_LONG_QUERY_MS = 1000;
 const TIMEOUT_MS = 2000;
 const LIMIT_LABEL = /limit="([\w-]+)"/;
 const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers|waiting_buyers)(\{.*\}) (\S+)$/gm;
@@ -33,6 +34,14 @@ const WORKERS_IN_TRANSACTION = `
 const ACKS: Readonly<Record<number, Acks>> = { 0: '0', 1: '1', [-1]: 'all' };
 
 type Sample = ReturnType<typeof sampleOf>;
+
+interface DatabaseSample {
+  readonly at: number;
+  /** The workers that were in a transaction. Null if the database did not respond. */
+  readonly count: number | null;
+  /** For how long their oldest query had been running. */
+  readonly queryMs: number;
+}
 
 export interface ObserverAccess {
   /** To see whether the workers wait for the database, also without an audit. */
@@ -51,8 +60,7 @@ export class ShopObserver implements AsyncDisposable {
   readonly #isLocal: boolean;
   readonly #database: pg.Pool | undefined;
   readonly #samples: Sample[] = [];
-  /** A count is null if the database did not respond. */
-  readonly #transactions: { readonly at: number; readonly count: number | null; readonly queryMs: number }[] = [];
+  readonly #transactions: DatabaseSample[] = [];
   readonly #stopping = new AbortController();
 
   constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess, isCrowd = false) {
@@ -77,11 +85,6 @@ export class ShopObserver implements AsyncDisposable {
   /** The values that the booking API has had, in that order. */
   get acks(): string[] {
     return [...new Set(this.#samples.flatMap(({ acks }) => acks ?? []))];
-  }
-
-  /** Of the booking API's worst second. */
-  get maxEventLoopP99Ms(): number {
-    return this.#samples.reduce((max, { eventLoopSeconds = 0 }) => Math.max(max, 1000 * eventLoopSeconds), 0);
   }
 
   /** Of these events together. Undefined without a queue, or if the latest sample does not show one. */
@@ -132,25 +135,20 @@ export class ShopObserver implements AsyncDisposable {
     const samples = this.#samples.filter(({ at }) => at >= from - INTERVAL_MS && at <= to + INTERVAL_MS);
     const first = samples[0];
     const last = samples.findLast(({ at }) => at <= to);
-    const { acks, replicas, workers, owners, maxPaymentRate } = samples.findLast((one) => one.acks !== undefined) ?? {};
+    const { workers, owners } = this.#samples.findLast((one) => one.owners && one.at <= to + INTERVAL_MS) ?? {};
     const limited = samples.flatMap(({ limitedPayments }) => limitedPayments ?? []);
-    const lags = this.#samples.flatMap(({ at, lag }) => (at >= from ? (lag ?? []) : []));
-    const transactions = this.#transactions.filter(({ at }) => at >= from && at <= to);
-    const counts = transactions.map(({ count }) => count);
-    const known = counts.filter((count) => count !== null);
+    const transactions = this.#transactions.filter(({ at }) => at >= from);
+    const known = transactions.flatMap(({ at, count }) => (at <= to ? (count ?? []) : []));
     return {
-      ...{ acks, replicas, workers, owners, maxPaymentRate },
+      workers,
+      owners,
       ...this.#brokers?.signs(from, to),
-      limitedPayments: (limited.at(-1) ?? 0) - (limited[0] ?? 0),
-      shortAcceptQueue: this.shortAcceptQueue,
-      workersInDatabase: known.length === 0 ? undefined : sum(known) / known.length,
-      longestQueryMs: transactions.reduce((max, { queryMs }) => Math.max(max, queryMs), 0),
-      wasDatabaseDown: counts.length - known.length > 1 && this.#transactions.some(({ count }) => count !== null),
-      maxLag: lags.length === 0 ? undefined : lags.reduce((max, lag) => Math.max(max, lag)),
-      lastLag: lags.at(-1),
-      apis: samples.reduce((max, { apis }) => Math.max(max, apis), 1),
-      maxApis: process.platform === 'linux' ? undefined : 1,
-      idleCores: this.#isLocal ? idleCoresIn(samples) : undefined,
+      events: [...changesIn(samples.filter(({ at }) => at >= from)), ...databaseEvents(transactions)],
+      limitedPayments: limited.length === 0 ? undefined : Math.max(0, (limited.at(-1) ?? 0) - (limited[0] ?? 0)),
+      ...(known.length > 0 && {
+        workersInDatabase: sum(known) / known.length,
+        longestQueryMs: transactions.reduce((max, { queryMs }) => Math.max(max, queryMs), 0),
+      }),
       machineShare:
         this.#isLocal && first && last && last.cpuMs > first.cpuMs
           ? 1 - (last.idleMs - first.idleMs) / (last.cpuMs - first.cpuMs)
@@ -183,15 +181,31 @@ export class ShopObserver implements AsyncDisposable {
   }
 }
 
-/** Uses the busiest seconds, because a sale can end with minutes of waiting for abandoned baskets. */
-function idleCoresIn(samples: readonly Sample[]): number | undefined {
-  const shares = samples.flatMap((from, index) => {
-    const to = samples[index + Math.min(PEAK_SAMPLES, samples.length - 1)];
-    return to && to.cpuMs > from.cpuMs ? (to.idleMs - from.idleMs) / (to.cpuMs - from.cpuMs) : [];
+function changesIn(samples: readonly Sample[]): SeenEvent[] {
+  return (['acks', 'partitions', 'workers'] as const).flatMap((name) => {
+    const known = samples.filter((sample) => sample[name] !== undefined);
+    return known.flatMap(({ at: from, [name]: value }, index): SeenEvent[] => {
+      const before = known[index - 1]?.[name] ?? value;
+      const text = `The booking API reported a change of ${name} from ${before} to ${value}.`;
+      return value === before ? [] : [{ type: 'change', from, text }];
+    });
   });
-  if (shares.length === 0) return undefined;
-  // A container may use fewer cores than the machine has.
-  return availableParallelism() - cpus().length * (1 - shares.reduce((min, share) => Math.min(min, share)));
+}
+
+/** Successive samples that show the same thing are one event. */
+function databaseEvents(samples: readonly DatabaseSample[]): SeenEvent[] {
+  const events: SeenEvent[] = [];
+  for (const [index, { at: to, count, queryMs }] of samples.entries()) {
+    const previous = samples[index - 1];
+    const isAway = count === null && previous?.count === null;
+    if (!isAway && queryMs < MIN_LONG_QUERY_MS) continue;
+    const text = isAway ? 'PostgreSQL did not respond to the test.' : 'A query of a worker was running in PostgreSQL.';
+    const last = events.at(-1);
+    const from = isAway ? previous.at : to - queryMs;
+    if (last?.text === text && from <= (last.to ?? 0)) events[events.length - 1] = { ...last, to };
+    else events.push({ type: 'database', from, to, text });
+  }
+  return events;
 }
 
 interface QueueGauges {
@@ -243,14 +257,10 @@ function sampleOf(at: number, metrics: string) {
     owners: owners.length === 0 || owners.includes(-1) ? undefined : owners,
     acks: ACKS[read('booking_producer_acks') ?? NaN],
     lag: read('booking_backlog_records'),
-    replicas: read('booking_replicas'),
-    apis: metricValues(metrics, 'booking_connections').length,
     workers: read('booking_workers'),
-    maxPaymentRate: read('booking_payments_max_rate'),
     limitedPayments: metricValue(metrics, 'booking_payments_limited_total') ?? undefined,
     shopPace: read('booking_shop_pace'),
     queues: queuesIn(metrics),
-    eventLoopSeconds: read('nodejs_eventloop_lag_p99_seconds'),
     idleMs: sum(times.map(({ idle }) => idle)),
     cpuMs: sum(times.flatMap((one) => Object.values(one))),
   };

@@ -2,7 +2,6 @@
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import type { ConfirmationPoint, Latency } from '../../../engine/run-folder/attempt.ts';
 import { OVERLOAD_SHARE } from '../../../engine/statistics/attempt-figures.ts';
-import { partsOf } from '../../../engine/statistics/parts.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
@@ -47,7 +46,6 @@ export interface Confirmations {
   /** From the order to its confirmation. */
   readonly latency: Latency;
   readonly figures: Readonly<Record<string, number>>;
-  readonly parts: Readonly<Record<string, readonly number[]>>;
   readonly timeline: readonly ConfirmationPoint[];
 }
 
@@ -98,14 +96,9 @@ export function measureConfirmations(
     figures: {
       confirmedPerSecond: (1000 * count) / sellingMs,
       ...(confirmed.length > 0 ? times : {}),
-      ...extremes(waits),
+      maxBacklog: maxBacklogOf(waits),
+      stallMs: Math.round(stallsOf(waits).reduce((max, { from, to }) => Math.max(max, to - from), 0)),
       backlogGrowthShare,
-    },
-    parts: {
-      minMs: partsOf(responseMs, lowest),
-      p50Ms: partsOf(responseMs),
-      confirmMinMs: partsOf(confirmMs, lowest),
-      confirmP50Ms: partsOf(confirmMs),
     },
     timeline: timelineOf(waits, confirmed, beganAt),
   };
@@ -120,22 +113,29 @@ function smoothCount(confirmed: readonly { readonly at: number }[], { beganAt, s
   return sum(positions.map((share) => 6 * share * (1 - share)));
 }
 
-/** `stallMs` is the longest time in which orders waited and none was decided. */
-function extremes(waits: readonly Wait[]): { maxBacklog: number; stallMs: number } {
-  const changes = waits
+/** Each order adds one to the backlog, and later takes it away. */
+function backlogChanges(waits: readonly Wait[]): (readonly [at: number, change: number])[] {
+  return waits
     .flatMap(({ from, to }) => [[from, 1] as const, [to, -1] as const])
     .sort(([a, aChange], [b, bChange]) => a - b || bChange - aChange);
+}
+
+function maxBacklogOf(waits: readonly Wait[]): number {
   let backlog = 0;
-  let maxBacklog = 0;
-  let stallMs = 0;
-  let quietSince = 0;
-  for (const [at, change] of changes) {
-    if (change < 0) stallMs = Math.max(stallMs, at - quietSince);
-    if (change < 0 || backlog === 0) quietSince = at;
+  return backlogChanges(waits).reduce((max, [, change]) => Math.max(max, (backlog += change)), 0);
+}
+
+/** Returns the times in which orders waited and none was decided. */
+export function stallsOf(waits: readonly Wait[]): Pick<Wait, 'from' | 'to'>[] {
+  const stalls: Pick<Wait, 'from' | 'to'>[] = [];
+  let backlog = 0;
+  let from = 0;
+  for (const [at, change] of backlogChanges(waits)) {
+    if (change < 0) stalls.push({ from, to: at });
+    if (change < 0 || backlog === 0) from = at;
     backlog += change;
-    maxBacklog = Math.max(maxBacklog, backlog);
   }
-  return { maxBacklog, stallMs: Math.round(stallMs) };
+  return stalls;
 }
 
 /**

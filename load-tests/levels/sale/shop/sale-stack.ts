@@ -1,5 +1,7 @@
 /** Starts the system for one sale. */
 import { totalmem } from 'node:os';
+import { reservationEvents } from '@seatlog/booking';
+import { createClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
@@ -86,7 +88,7 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
   };
 }
 
-export function startSaleStack(
+export async function startSaleStack(
   context: SubjectContext,
   settings: Settings,
   sales: readonly Venues[],
@@ -96,7 +98,7 @@ export function startSaleStack(
   const { plan, dataDirectory, external, signal } = context;
   const { partitions, brokers, apis, workers, 'work-per-seat': workMs } = settings;
   const cells = plan.cells.map((cell) => cell.settings);
-  return startTicketing({
+  const stack = await startTicketing({
     dataDirectory,
     fresh: true,
     temporary: true,
@@ -124,7 +126,7 @@ export function startSaleStack(
       SEATLOG_LAB: '1',
       WAITING_ROOM: profiles[settings.profile].queues ? 'auto' : 'off',
       ...(settings.profile === 'fans' && LIMITS_OF_THE_DEMO),
-      ...(settings['queue-pace'] > 0 && { WAITING_ROOM_SHOP_PACE: String(settings['queue-pace']) }),
+      ...(settings.pace > 0 && { WAITING_ROOM_SHOP_PACE: String(settings.pace) }),
       PRODUCER_ACKS: settings.acks,
       PARTITION_KEY: settings.key,
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),
@@ -142,6 +144,22 @@ export function startSaleStack(
       if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
     },
   });
+  try {
+    if (changesMinIsr(settings)) await setMinIsr(stack.endpoints.brokers, settings['min-isr']);
+    return stack;
+  } catch (error) {
+    await stack.stop();
+    throw error;
+  }
+}
+
+/** The shop creates its topics with a `min.insync.replicas` that tolerates the loss of one broker. */
+export const changesMinIsr = (settings: Settings): boolean => settings['min-isr'] !== Math.max(1, settings.brokers - 1);
+
+async function setMinIsr(brokers: string, count: number): Promise<void> {
+  await using client = createClient({ brokers, clientId: 'seatlog-lab' });
+  const resource = { type: 'topic', name: reservationEvents.name } as const;
+  await client.admin().alterConfigs([{ resource, set: { 'min.insync.replicas': String(count) } }]);
 }
 
 export function failsBroker(settings: Settings): boolean {

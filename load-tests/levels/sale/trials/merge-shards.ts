@@ -10,12 +10,13 @@ import type { Attempt, SeriesPoint } from '../../../engine/run-folder/attempt.ts
 import type { RunFolder } from '../../../engine/run-folder/run-folder.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { addCounts, addLatencies, addNumbers } from './add-loads.ts';
-import type { ShopSigns } from '../causes/measured-sale.ts';
+import { measureSale } from '../measures/measure-sale.ts';
+import type { ShopSigns } from '../measures/measured-sale.ts';
 import { measureConfirmations, type Period } from '../outcomes/confirmations.ts';
 import { addFailures, hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import { type CheckedOrder, decisionsOf, outsideVerdict } from '../verdict/outside-check.ts';
-import { checkAccepted, judgeLoad } from './sale-load.ts';
+import { checkAccepted } from './sale-load.ts';
 import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';
 
 const MAX_FILE_BYTES = 500 * 2 ** 20;
@@ -64,8 +65,11 @@ export async function mergeShards(
   const period = periodOf(shards, kept);
   const decisions = decisionsOf(kept);
   const confirmations = period && measureConfirmations(kept, decisions, period);
+  const tables = period && measureSale({ ...first.details.signs, ...period, orders: kept, decisions });
   const load: Attempt = {
-    ...(attempts.find(({ bottleneck }) => bottleneck?.type === 'generator') ?? first.attempt),
+    ...first.attempt,
+    ...tables,
+    generatorDelayP99Ms: Math.max(...attempts.map(({ generatorDelayP99Ms = 0 }) => generatorDelayP99Ms)),
     counts: addCounts(attempts.map(({ counts }) => counts)),
     latencyMs: {
       fromSchedule: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSchedule)),
@@ -75,6 +79,7 @@ export async function mergeShards(
     figures: {
       ...addFigures(attempts),
       ...confirmations?.figures,
+      ...tables?.figures,
       seatsSold,
       ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
     },
@@ -83,32 +88,17 @@ export async function mergeShards(
     buyerFailures: addFailures(attempts.flatMap(({ buyerFailures = [] }) => buyerFailures)),
     saturated: attempts.some(({ saturated }) => saturated),
     cpuMsPerThousand: {},
+    peakCores: {},
     series: addSeries(shards),
     details: undefined,
     ...(shop && { shop: { ...shop, acksOfLost: lostOrderIds?.size && shop.acks.length === 1 ? shop.acks : [] } }),
   };
-  const observed = {
-    ...first.details.signs,
-    orders: kept,
-    decisions,
-    peakCores: new Map(),
-    notConfirmed: checked.unfinished?.notConfirmed ?? 0,
-  };
-  // Only a shard knows that its own generator was too slow.
-  const verdict =
-    period &&
-    load.bottleneck?.type !== 'generator' &&
-    judgeLoad(load, first.load, settings, { ...period, ...observed });
-  // The verdict of the merge sees no CPU times.
-  const wasCpuFull = load.wasCpuFull === true;
   const note = `${shards.length} shards sent the load, the first with: ${first.plan.command}. The latency of a single second is that of the slowest shard.`;
   return {
     plan: { ...first.plan, load: { ...first.load, shard: undefined }, notes: [...first.plan.notes, note] },
     attempt: {
       ...load,
-      ...verdict,
       ...checked,
-      wasCpuFull,
       violations: [...checkAccepted(load), ...checked.violations],
     },
   };

@@ -5,19 +5,18 @@ import { curveSchedule } from '../../../engine/generator/arrival-schedule.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import { Standstills } from '../../../engine/machine/standstills.ts';
-import { type LoadPlan, MAX_LATE_START_MS } from '../../../engine/plan/load-plan.ts';
+import { MAX_LATE_START_MS } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../../engine/run-folder/attempt.ts';
-import { FAN_FIGURES, type FoundPace } from '../../../engine/run-folder/rehearsal.ts';
+import type { FoundPace } from '../../../engine/run-folder/rehearsal.ts';
 import { findCapacity } from '../../../engine/runner/load-steps.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
 import { judgeThresholds, limitOf, loadReaders } from '../../../engine/statistics/load-figures.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { addLoads } from './add-loads.ts';
-import { judgeSale } from '../causes/bottleneck.ts';
-import type { FanSecond } from '../causes/fan-time.ts';
-import type { MeasuredSale } from '../causes/measured-sale.ts';
-import { paceOf } from '../causes/pace.ts';
+import { type FanSecond, fanTimeOf } from '../measures/fan-time.ts';
+import { measureSale } from '../measures/measure-sale.ts';
+import type { SeenEvent } from '../measures/measured-sale.ts';
 import { type Confirmations, type Decisions, measureConfirmations } from '../outcomes/confirmations.ts';
 import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
@@ -27,7 +26,7 @@ import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import { largerSale } from '../pace/larger-sale.ts';
 import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
 import { PaceSearch } from '../pace/pace-search.ts';
-import { isMeantToSellOut, parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
+import { parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
 import { MAX_BUYERS } from '../shop/sale-stack.ts';
 import type { Checked } from '../verdict/sale-verdict.ts';
 import type { ShopObserver } from '../observers/shop-observer.ts';
@@ -40,13 +39,21 @@ const MAX_OVERRUN_MS = 500;
 const BISECTIONS = 2;
 /** How long an interrupted test waits for the confirmations of its last orders. */
 const STOP_SETTLE_MS = 1000;
+/** Share of a core, or of the machine, at which it is the limit. Scheduling keeps a saturated one below 100 %. */
+const FULL_CPU = 0.85;
 
 export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'>;
 
 /** What is known about a sale after its check. */
-export interface Aftermath extends Pick<Checked, 'lostOrderIds' | 'unfinished'> {
+export interface Aftermath extends Pick<Checked, 'lostOrderIds'> {
   readonly decisions: Decisions;
   readonly observedUntil: number;
+  readonly processes: Processes;
+}
+
+/** By name. They contain only the generator if the shop runs elsewhere. */
+export interface Processes {
+  readonly pids: ReadonlyMap<string, number>;
   readonly peakCores: ReadonlyMap<string, number>;
 }
 
@@ -60,6 +67,7 @@ export class SaleLoad implements AsyncDisposable {
   readonly #standstills = new Standstills();
   /** Only of a rehearsal. */
   readonly #seconds: FanSecond[] = [];
+  readonly #faults: SeenEvent[] = [];
   #seats = 0;
   #sale: ControlledSale = { bookingApiUrl: '', eventIds: [], operatorSecret: undefined };
   #foundPace: FoundPace | undefined;
@@ -126,7 +134,7 @@ export class SaleLoad implements AsyncDisposable {
   /** `saleStartsAt` is for a rehearsal whose sale has not opened yet. `operatorSecret` is for setting the pace. */
   async measure(rate: number, saleStartsAt?: number, operatorSecret = this.#sale.operatorSecret): Promise<LoadResult> {
     const { plan, signal, onProgress } = this.#context;
-    const pace = this.#settings['queue-pace'] || null;
+    const pace = this.#settings.pace || null;
     // A temporary shop has started with its pace.
     const setsPace = plan.load?.findsPace || (pace !== null && plan.load?.target !== undefined);
     await using control = setsPace ? await PaceControl.open({ ...this.#sale, operatorSecret }, pace, onProgress) : null;
@@ -146,10 +154,15 @@ export class SaleLoad implements AsyncDisposable {
     return await (plan.load?.findsLimit ? this.#findLimit(rate) : this.#offer(rate, saleStartsAt));
   }
 
+  /** Puts a step of a fault on the timeline. */
+  noteFault(text: string): void {
+    this.#faults.push({ type: 'fault', from: steadyNow(), text });
+  }
+
   /** If the user interrupts the test before the check has ended, or if a load test cannot be checked, returns only what has been measured. */
   async checkUnlessStopped(
     load: LoadResult,
-    peakCores: Aftermath['peakCores'],
+    processes: Processes,
     check: (signal: AbortSignal) => Promise<Measurement>,
   ): Promise<Measurement> {
     const signal = this.#stopSignal;
@@ -163,55 +176,55 @@ export class SaleLoad implements AsyncDisposable {
       await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
       // A fault may have stopped the database.
       const decisions = await Promise.resolve(this.#decisions.read(load.orders)).catch(() => new Map());
-      const measurement = this.summarize(load, { decisions, observedUntil: steadyNow(), peakCores });
+      const measurement = this.summarize(load, { decisions, observedUntil: steadyNow(), processes });
       return { ...measurement, verdict: {}, violations: [], ...end };
     }
   }
 
-  /** Returns the speeds of the sale, and what limited them. */
-  summarize(load: LoadResult, aftermath: Aftermath): LoadMeasurement {
-    const { decisions, observedUntil, lostOrderIds, unfinished, peakCores } = aftermath;
+  /** The stages, the members and the timeline of a search are those of its lowest step that did not hold. */
+  summarize(load: LoadResult, { decisions, observedUntil, lostOrderIds, processes }: Aftermath): LoadMeasurement {
     const steps = this.#steps;
-    const settings = this.#settings;
     const { held, broken } = limitOf({ steps });
     const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
-    const kept = load.orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
-    const confirmations =
-      stepAt(held ?? broken)?.confirmations ?? measureConfirmations(kept, decisions, { ...load, observedUntil });
-    const limiting = stepAt(broken) ?? stepAt(held) ?? { load, confirmations };
-    const measurement = measurementOf(load, confirmations);
-    const startAt = this.#context.plan.load?.startAt;
-    const figures = {
-      ...measurement.figures,
-      ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
-      ...(startAt === undefined ? {} : { lateStartMs: Math.max(0, load.beganAt - startAt) }),
-    };
-    const { beganAt, sellingMs, orders } = limiting.load;
+    const keptOf = ({ orders }: LoadResult) => orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
+    const ofAll = measureConfirmations(keptOf(load), decisions, { ...load, observedUntil });
+    const measurement = measurementOf(load, stepAt(held ?? broken)?.confirmations ?? ofAll);
+    const shown = stepAt(broken ?? held) ?? { load, confirmations: ofAll };
+    const { beganAt, sellingMs, endedAt } = shown.load;
+    const lastDecisionBy = endedAt + shown.confirmations.latency.max;
     const signs = this.#observer.signs(beganAt, beganAt + sellingMs);
-    const lastConfirmationBy = limiting.load.endedAt + limiting.confirmations.latency.max;
-    const verdict = judgeLoad(measurementOf(limiting.load, limiting.confirmations), this.#context.plan.load, settings, {
-      ...{ beganAt, sellingMs, observedUntil, decisions, peakCores },
+    const { figures, ...tables } = measureSale({
       ...signs,
-      standstillMs: this.#standstills.msBetween(beganAt, lastConfirmationBy),
-      orders: orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
-      notConfirmed: unfinished?.notConfirmed ?? 0,
+      events: [...this.#faults, ...(signs.events ?? [])],
+      beganAt,
+      sellingMs,
+      observedUntil: steps ? lastDecisionBy : observedUntil,
+      orders: keptOf(shown.load),
+      decisions,
+      pids: processes.pids,
+      isWithoutLog: this.#settings.mode === 'sync',
     });
+    const startAt = this.#context.plan.load?.startAt;
     return {
       ...measurement,
-      figures,
-      ...verdict,
-      parts: { ...confirmations.parts, ...load.fans?.parts },
+      ...tables,
+      figures: {
+        ...measurement.figures,
+        ...figures,
+        confirmed: ofAll.latency.count,
+        standstillMs: this.#standstills.msBetween(beganAt, lastDecisionBy),
+        ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
+        ...(startAt !== undefined && { lateStartMs: Math.max(0, load.beganAt - startAt) }),
+      },
+      peakCores: Object.fromEntries(processes.peakCores),
+      wasCpuFull: isCpuFull(signs.machineShare ?? 0, processes),
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
         foundPace: this.#foundPace,
-        pace: paceOf(
-          verdict.bottleneck,
-          { ...signs, hasFlags: this.#context.plan.load?.target === undefined },
-          { seconds: this.#seconds, stepsMs: load.fans.stepsMs, figures },
-        ),
+        time: fanTimeOf(this.#seconds, load.fans.stepsMs),
       },
       steps,
-      confirmations: steps ? this.#timelineOfSteps() : confirmations.timeline,
+      confirmations: steps ? this.#timelineOfSteps() : ofAll.timeline,
     };
   }
 
@@ -298,26 +311,10 @@ export class SaleLoad implements AsyncDisposable {
   }
 }
 
-type Observed = Omit<MeasuredSale, 'seconds' | 'buyers' | 'failures' | 'generatorDelayP99Ms' | 'missed' | 'hasFlags'>;
-
-export function judgeLoad(load: LoadMeasurement, plan: LoadPlan | undefined, settings: Settings, observed: Observed) {
-  const { seconds, counts, figures, failures = [], generatorDelayP99Ms = 0 } = load;
-  const { soldOutBuyers = 0, queuedBuyers: queued = 0 } = figures;
-  const soldOut = isMeantToSellOut(settings) ? 0 : soldOutBuyers;
-  const buyers = { offered: counts.offered, failed: loadReaders.failedBuyers(load), soldOut, queued };
-  // The steps of fans are not about the times of orders, which this verdict explains.
-  const thresholds = plan?.thresholds.filter(({ name }) => settings.profile !== 'fans' || !FAN_FIGURES.includes(name));
-  const missed = judgeThresholds(thresholds ?? [], load).find(({ held, value }) => !held && value !== null)?.name;
-  return judgeSale({
-    ...observed,
-    seconds,
-    buyers,
-    failures,
-    generatorDelayP99Ms,
-    missed,
-    hasFlags: plan?.target === undefined,
-    isWithoutLog: settings.mode === 'sync',
-  });
+/** PostgreSQL can use several cores, and the generator is no part of the shop. */
+function isCpuFull(machineShare: number, { peakCores }: Processes): boolean {
+  const ofShop = [...peakCores].flatMap(([name, cores]) => (['postgres', 'generator'].includes(name) ? [] : cores));
+  return Math.max(machineShare, ...ofShop) >= FULL_CPU;
 }
 
 function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMeasurement {

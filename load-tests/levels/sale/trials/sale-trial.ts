@@ -1,5 +1,4 @@
 /** One sale in a shop of the lab, from the opening order to the audit. */
-import { loadavg } from 'node:os';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
@@ -14,7 +13,6 @@ import type { TurnPlan } from '../../../engine/plan/turn-plan.ts';
 import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from '../../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
 import { quantileOf } from '../../../engine/statistics/attempt-figures.ts';
-import { loadReaders } from '../../../engine/statistics/load-figures.ts';
 import { median } from '../../../engine/statistics/median.ts';
 import { theoryPerSecond } from '../../../engine/statistics/worker-theory.ts';
 import { setSwitches } from '../shop/api-switches.ts';
@@ -28,9 +26,8 @@ import { mailFigures } from '../observers/mail-times.ts';
 import { parseMix, profiles } from '../buyers/profiles.ts';
 import { placeOpeningOrder } from '../shop/opening-order.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
-import { auditDetails, orderDetails, type SaleDetails } from '../verdict/sale-details.ts';
 import { buyersBeforeFault } from '../faults/sale-faults.ts';
-import { checkAccepted, hasKeptUp, SaleLoad } from './sale-load.ts';
+import { checkAccepted, hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
@@ -103,10 +100,8 @@ export class SaleTrial implements Trial {
   }
 
   pids(): ReadonlyMap<string, number> {
-    return new Map([...this.#stack.processes].map(([name, { pid }]) => [name, pid])).set(
-      'generator',
-      this.#load.generator.pid,
-    );
+    const running = [...this.#stack.processes].filter(([, { isRunning }]) => isRunning);
+    return new Map(running.map(([name, { pid }]) => [name, pid])).set('generator', this.#load.generator.pid);
   }
 
   offer(rate: number, seconds: number, purpose: 'warm-up' | 'capacity'): Promise<CapacityStep> {
@@ -123,7 +118,10 @@ export class SaleTrial implements Trial {
     const work = { workPerSeatMs: this.#settings['work-per-seat'] };
     if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
     else this.#stack.simulate(work);
-    this.#faults.onMessage = (message) => listener.onFault(message);
+    this.#faults.onMessage = (message) => {
+      this.#load.noteFault(message);
+      listener.onFault(message);
+    };
     const middle = Promise.withResolvers<void>();
     const half = buyersBeforeFault(this.#settings, this.#venue.seatIds.length);
     this.#load.generator.onEvent = (event) => {
@@ -160,11 +158,12 @@ export class SaleTrial implements Trial {
     const [load, fault] = this.#measured;
     // The shop may stay open for its turns, and must be idle between them.
     await using _observer = this.#observer;
-    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, peakCores, signal);
+    const processes = { pids: this.pids(), peakCores };
+    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, processes, signal);
     const { definition, openingSeatId, seatIds } = this.#venue;
     // The opening order takes a seat of an event file. A generated hall has an extra one.
     const hall = hallOf(definition ? [openingSeatId, ...seatIds] : seatIds);
-    return { shop: this.#shopSettings(false), hall, ...(await this.#load.checkUnlessStopped(load, peakCores, audit)) };
+    return { shop: this.#shopSettings(false), hall, ...(await this.#load.checkUnlessStopped(load, processes, audit)) };
   }
 
   async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {
@@ -235,15 +234,14 @@ export class SaleTrial implements Trial {
   async #audit(
     load: LoadResult,
     fault: FaultRecord | null,
-    peakCores: ReadonlyMap<string, number>,
+    processes: Processes,
     signal: AbortSignal,
   ): Promise<Measurement> {
     const { endpoints } = this.#stack;
     const isOverloaded = await this.#skipBacklog(load, theoryOf(this.#settings, load)?.theoryPerSecond, signal);
     this.#context.onProgress('waiting until all work is done, then auditing', 'checking');
-    const loadAverage = loadavg()[0] ?? null;
     const isIdle = await this.#waitUntilIdle(signal);
-    const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), peakCores };
+    const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), processes };
     await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
     const seen = [...this.#samples.seen.values()];
     const seenByBuyerMs = LatencyHistogram.of(
@@ -261,11 +259,6 @@ export class SaleTrial implements Trial {
       this.#settings,
     );
     const measurement = this.#load.summarize(load, { ...observed, lostOrderIds });
-    const harm = {
-      failedRequests: loadReaders.failed(measurement),
-      lost: verdict.lost?.found ?? 0,
-      hasSlowBroker: /^slow-(broker|partition)$/.test(measurement.bottleneck?.cause ?? ''),
-    };
     const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
     const optionalFigures = Object.entries({
       lastRowMs: rows.lastAt === null ? undefined : rows.lastAt - load.beganAt,
@@ -304,24 +297,7 @@ export class SaleTrial implements Trial {
         0,
         this.#shop.sharing === 'none' ? undefined : this.#settings.partitions,
       ),
-      details: {
-        ...orderDetails(journal, this.#eventIds),
-        seats: this.#venue.seatIds.length,
-        wallSeconds: (load.endedAt - load.beganAt) / 1000,
-        startSeconds: Math.max(load.seconds, (load.lastStartAt - load.beganAt) / 1000),
-        drainMs: rows.lastAt === null ? null : Math.max(0, Math.round(rows.lastAt - load.lastStartAt)),
-        refusalMs: load.ofRefusals,
-        seenByBuyerMs,
-        generatorDelayMs: load.generatorDelay,
-        startDelayMs: load.startDelay,
-        confirmedEarly: rows.afterResponseMs.filter((ms) => ms < 0).length,
-        samplesSkipped: this.#samples.orders - seen.length,
-        maxEventLoopP99Ms: { 'booking-api': this.#observer.maxEventLoopP99Ms },
-        loadAverage,
-        isIdle,
-        audit: auditDetails(reconciled, this.#settings),
-      } satisfies SaleDetails,
-      ...(fault === null ? {} : { fault: withEffect(fault, this.#settings, { ...load, ...observed, ...harm }) }),
+      ...(fault === null ? {} : { fault: withEffect(fault, this.#settings, verdict.lost?.found ?? 0) }),
     };
   }
 

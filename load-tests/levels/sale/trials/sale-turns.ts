@@ -72,7 +72,7 @@ export class SaleTurns {
     const isIdle = isOverload || (await waitUntilIdle(this.#endpoints));
     if (!isIdle || decided.length < orders.length)
       throw new CommandError(
-        `A shop did not finish its turn, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
+        `A shop did not finish its burst, and decided ${decided.length} of ${plural(orders.length, 'accepted order')}. Use --repeats 3, which audits every test.`,
       );
     const burstAt = maxBuyers === Infinity ? undefined : beganAt + this.#settings['provider-latency'];
     const rateOf = (times: readonly number[]): number => rateOfTurn(times, seconds, burstAt);

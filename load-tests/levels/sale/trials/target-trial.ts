@@ -13,11 +13,10 @@ import type { Settings } from '../../../engine/plan/settings.ts';
 import type { Hall, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
 import { jsonLines } from '../../../engine/run-folder/run-folder.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
-import { causeSentences } from '../../../engine/statistics/cause-sentences.ts';
-import { sum } from '../../../engine/statistics/sum.ts';
-import { judgeSale } from '../causes/bottleneck.ts';
-import type { Decisions } from '../outcomes/confirmations.ts';
-import { addFailures, explain, hasUndecidedPayments } from '../outcomes/failures.ts';
+import { hintsOf, largestStages, MAX_BACKLOG_GROWTH } from '../../../engine/statistics/hints.ts';
+import { measureSale } from '../measures/measure-sale.ts';
+import { backlogGrowth, type Decisions, waitsOf } from '../outcomes/confirmations.ts';
+import { hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
 import { mailFigures } from '../observers/mail-times.ts';
@@ -31,11 +30,10 @@ import {
   readOrders,
 } from '../verdict/outside-check.ts';
 import { profiles } from '../buyers/profiles.ts';
-import { checkAccepted, hasKeptUp, SaleLoad } from './sale-load.ts';
+import { checkAccepted, hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
 import { settle } from '../observers/decision-source.ts';
 import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
-import type { TallySecond } from '../buyers/tally.ts';
 import { openTestEvents } from '../shop/target-event.ts';
 import { hallOf } from '../venue.ts';
 
@@ -46,12 +44,14 @@ const SEATS_PER_SESSION = 4;
 const MAX_MINUTES_UNTIL_SALE = 30;
 const MIN_LIVE_SECONDS = 3;
 const LIVE_SECONDS = 8;
+/** While an order has waited this long for its worker, the control room says that orders wait. */
+const LONG_WAIT_MS = 2000;
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
 export interface ShopAccess extends ObserverAccess, Omit<SiteOptions, 'url'> {
   readonly stores?: Stores | undefined;
-  /** Whether each second gets a verdict, as the control room shows it. */
-  readonly judgesSeconds?: boolean | undefined;
+  /** Whether each second gets the stages and the hints that the control room shows. */
+  readonly measuresSeconds?: boolean | undefined;
   readonly simulated?: (() => Simulated) | undefined;
   /** By name, if the shop runs on this machine. */
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
@@ -96,7 +96,7 @@ export class TargetTrial implements Trial {
     // A crowd saturates the shop, so each request of the test itself costs it a part of an order.
     const isCrowd = settings.crowd === 'on';
     this.#readsDecisions = isCrowd && access.databaseUrl !== undefined;
-    this.#watcher = new OrderWatcher(this.#api, this.#readsDecisions && !access.judgesSeconds ? 'rough' : 'exact');
+    this.#watcher = new OrderWatcher(this.#api, this.#readsDecisions && !access.measuresSeconds ? 'rough' : 'exact');
     this.#observer = new ShopObserver(load.target, access, isCrowd);
     this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
   }
@@ -107,7 +107,6 @@ export class TargetTrial implements Trial {
 
   async measure(rate: number, listener: MeasurementListener): Promise<void> {
     const watcher = this.#watcher;
-    const seconds: TallySecond[] = [];
     let decided = 0;
     this.#load.generator.onEvent = (event) => {
       if (event.type === 'progress') this.#context.onProgress(event.message);
@@ -118,8 +117,7 @@ export class TargetTrial implements Trial {
       } else {
         const delivered = watcher.decisions.size - decided;
         decided += delivered;
-        seconds.push(event.point);
-        const verdict = this.#access.judgesSeconds ? this.#judge(seconds.slice(-LIVE_SECONDS)) : undefined;
+        const verdict = this.#access.measuresSeconds ? this.#measureLatest(event.point.second) : undefined;
         const { backlog } = watcher;
         const { lag } = this.#observer;
         listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
@@ -133,8 +131,9 @@ export class TargetTrial implements Trial {
     if (result === null) throw new Error('The sale has not been measured');
     const { acks, partitions } = this.#observer;
     const shop = { acks, partitions, acksOfLost: [], simulated: this.#access.simulated?.() };
-    const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, peakCores, signal);
-    const measurement = await this.#load.checkUnlessStopped(result, peakCores, check);
+    const processes = { pids: this.pids(), peakCores };
+    const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, processes, signal);
+    const measurement = await this.#load.checkUnlessStopped(result, processes, check);
     if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
     // These files may be why the check has failed, and a second failure must not lose the figures.
     if (measurement.checkError !== undefined) await this.#writeFiles(this.#orders).catch(() => undefined);
@@ -144,7 +143,7 @@ export class TargetTrial implements Trial {
   async #check(
     result: LoadResult,
     shop: ShopSettings,
-    peakCores: ReadonlyMap<string, number>,
+    processes: Processes,
     signal: AbortSignal,
   ): Promise<Measurement> {
     const { onProgress } = this.#context;
@@ -178,8 +177,8 @@ export class TargetTrial implements Trial {
     const acceptedAfterLeaving =
       inStores ??
       (result.counts.undecided === 0 ? 0 : await countLateOrders(this.#eventIds, orders, journal, this.#api));
-    const observed = { decisions: decisionsOf(orders), observedUntil, peakCores };
-    const load = this.#load.summarize(result, { ...observed, lostOrderIds, unfinished: checked.unfinished });
+    const observed = { decisions: decisionsOf(orders), observedUntil, processes };
+    const load = this.#load.summarize(result, { ...observed, lostOrderIds });
     const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
     const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
     const acksOfLost = this.#observer.acksOf(orders.filter(({ orderId }) => lostOrderIds?.has(orderId)));
@@ -210,34 +209,21 @@ export class TargetTrial implements Trial {
     await Promise.all([this.#load[Symbol.asyncDispose](), this.#observer[Symbol.asyncDispose](), this.#api.destroy()]);
   }
 
-  /** The verdict on the latest seconds. It includes the earlier orders that still waited in them. */
-  #judge(seconds: readonly TallySecond[]): LiveVerdict | undefined {
+  /** Includes the earlier orders that still waited in the latest seconds. */
+  #measureLatest(second: number): LiveVerdict | undefined {
+    const seconds = Math.min(second, LIVE_SECONDS);
     const now = steadyNow();
-    const sellingMs = 1000 * seconds.length;
+    const period = { beganAt: now - 1000 * seconds, sellingMs: 1000 * seconds, observedUntil: now };
     const { decisions } = this.#watcher;
-    const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > now - sellingMs);
-    const failures = addFailures(
-      seconds.flatMap((second) =>
-        Object.entries(second.failures ?? {}).map(([reason, count]) => ({
-          reason,
-          count,
-          explanation: explain(reason),
-        })),
-      ),
-    );
-    if (seconds.length < MIN_LIVE_SECONDS || orders.length + failures.length === 0) return undefined;
-    const offered = sum(seconds.map((second) => second.offered));
-    // Buyers who still wait for their response want to order too.
-    const failed = Math.max(0, offered - sum(seconds.map(({ acked }) => acked)));
-    const { bottleneck, stages } = judgeSale({
-      ...this.#observer.signs(now - sellingMs, now),
-      ...{ beganAt: now - sellingMs, sellingMs, observedUntil: now, orders, decisions, failures },
-      seconds: seconds.length,
-      buyers: { offered, failed, soldOut: 0, queued: 0 },
-      ...{ notConfirmed: 0, generatorDelayP99Ms: 0, peakCores: new Map(), hasFlags: false },
-    });
-    const isBehind = bottleneck.isBehind === true;
-    return { stages, isBehind, text: causeSentences(bottleneck, isBehind || failures.length > 0) };
+    const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > period.beganAt);
+    if (seconds < MIN_LIVE_SECONDS || orders.length === 0) return undefined;
+    const signs = this.#observer.signs(period.beganAt, now);
+    const { stages, members, figures } = measureSale({ ...signs, ...period, orders, decisions });
+    const isBehind =
+      backlogGrowth(waitsOf(orders, decisions, period), period) >= MAX_BACKLOG_GROWTH ||
+      orders.some(({ orderId, acceptedAt }) => !decisions.has(orderId) && now - acceptedAt >= LONG_WAIT_MS);
+    const sentences = [...largestStages(stages).slice(0, 1), ...hintsOf(members, figures, isBehind)];
+    return { stages, isBehind, text: `The last ${seconds} s: ${sentences.join(' ')}` };
   }
 
   async open(): Promise<void> {

@@ -3,12 +3,9 @@ import { isLive } from '@seatlog/booking';
 import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FaultRecord, Measurement } from '../../../engine/run-folder/attempt.ts';
-import { median } from '../../../engine/statistics/median.ts';
 import { expectedOutcome } from '../../checks/expected-outcome.ts';
 import { type Expectation, MAX_EXAMPLES, type Outcome, type VerdictName } from '../../../engine/verdict.ts';
 import type { NamedFault } from '../../faults/index.ts';
-import { NOTABLE_MS } from '../causes/thresholds.ts';
-import type { Decisions, OrderTimes } from '../outcomes/confirmations.ts';
 import { lateOrdersInStores } from '../outcomes/late-orders.ts';
 import { saleFaults, victimOf } from '../faults/sale-faults.ts';
 import type { Venue } from '../venue.ts';
@@ -48,7 +45,7 @@ const faultsOfBrokers = (settings: Settings): NamedFault[] =>
     .filter((fault) => victimOf(fault) === 'broker')
     .map((each) => (each.type === 'broker' ? each.fault : { type: 'kill-leader', amount: 0 }));
 
-export const expectedLoss = (settings: Settings): Expectation =>
+const expectedLoss = (settings: Settings): Expectation =>
   settings.mode === 'async' ? expectedOutcome(settings, faultsOfBrokers(settings)).lost : 'none';
 
 function expectations(settings: Settings): Readonly<Record<Damage, Expectation>> {
@@ -64,7 +61,7 @@ function expectations(settings: Settings): Readonly<Record<Damage, Expectation>>
 }
 
 /** With mode=sync, no order is meant to be in the log. */
-export const rulesOfLog: readonly Rule[] = ['accepted-not-in-log', 'row-without-event'];
+const rulesOfLog: readonly Rule[] = ['accepted-not-in-log', 'row-without-event'];
 
 /** Returns the rules that do not apply to a sale with these settings. */
 function suspendedRules({ mode, guards }: Settings, lost: Expectation): readonly Rule[] {
@@ -167,51 +164,9 @@ export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
   };
 }
 
-/** No order waits for these, so only the audit can show their damage. */
-const UNNOTICED = /^(outbox-relay|fulfilment|seat-projector|console|add-partitions|stop-leader|kill-controller)$/;
-
-interface Sale {
-  readonly beganAt: number;
-  readonly orders: readonly OrderTimes[];
-  readonly decisions: Decisions;
-  readonly failedRequests: number;
-  readonly lost: number;
-  /** Whether the verdict has found a broker or a partition that was slower than the others. */
-  readonly hasSlowBroker?: boolean;
-}
-
-/** A fault that has not put the sale to the test must not count as survived. */
-export function withEffect(fault: FaultRecord, settings: Settings, sale: Sale): FaultRecord {
-  const timeOf = ({ orderId, orderedAt }: OrderTimes): number =>
-    (sale.decisions.get(orderId)?.at ?? Infinity) - orderedAt;
-  const isBefore = (order: OrderTimes): boolean => order.orderedAt + timeOf(order) < sale.beganAt + fault.atMs;
-  const before = sale.orders.filter(isBefore);
-  const after = sale.orders.filter((order) => !isBefore(order));
-  const hasOutlier = (msOf: (order: OrderTimes) => number): boolean => {
-    const slowestBefore = before.reduce((max, order) => Math.max(max, msOf(order)), 0);
-    const countAbove = (ms: number): number => after.filter((order) => msOf(order) > ms).length;
-    // One order can be unlucky, so a smaller delay counts only if several had it.
-    return (
-      countAbove(slowestBefore + NOTABLE_MS) > 0 || countAbove(Math.max(2 * slowestBefore, slowestBefore + 100)) >= 3
-    );
-  };
-  const hasHigherMedian = (msOf: (order: OrderTimes) => number): boolean =>
-    median(after.map(msOf)) > 1.25 * median(before.map(msOf)) + 10;
-  // The wait for a worker's batch can hide a small delay, so the API's response is judged on its own too.
-  const responseTimeOf = ({ orderedAt, acceptedAt }: OrderTimes): number => acceptedAt - orderedAt;
-  const hasSlowed = [timeOf, responseTimeOf].some((msOf) => hasOutlier(msOf) || hasHigherMedian(msOf));
-  const needsNoDelay = saleFaults(settings).some((one) =>
-    UNNOTICED.test(one.type === 'broker' ? one.fault.type : one.process),
-  );
-  const wasNoticed =
-    sale.failedRequests > 0 ||
-    hasSlowed ||
-    (sale.hasSlowBroker === true && faultsOfBrokers(settings).length > 0) ||
-    (needsNoDelay && after.length > 0);
-  if (sale.lost > 0 || fault.noEffect !== undefined) return fault;
-  if (!wasNoticed)
-    return { ...fault, noEffect: 'no order failed, or was much slower than the slowest one before the fault' };
-  return expectedLoss(settings) === 'certain'
-    ? { ...fault, noEffect: `it should lose orders with acks=${settings.acks}, and lost none` }
-    : fault;
+/** A fault that must lose orders with these settings, and lost none, has not put the sale to the test. */
+export function withEffect(fault: FaultRecord, settings: Settings, lost: number): FaultRecord {
+  if (lost > 0 || fault.noEffect !== undefined || expectedLoss(settings) !== 'certain') return fault;
+  const replicas = `acks=${settings.acks} and min.insync.replicas=${settings['min-isr']}`;
+  return { ...fault, noEffect: `it is meant to lose orders with ${replicas}, and lost none` };
 }

@@ -14,28 +14,27 @@ function historyOf(figures: (second: number) => object) {
   return { at: 25_000, seconds, tickets: seconds, marks: [] };
 }
 
-it('L12: names what a change did, once its seconds have passed', () => {
+it('L12: gives the figures before and after a change, once its seconds have passed', () => {
   const history = historyOf((n) => (n < 10 ? {} : { confirmed: 4 + 2 * (n % 2), p50Ms: 95 + n, isSimulated: true }));
   expect(effectOf(mark, { ...history, at: 12_000 })).toMatch(/^Measuring/);
   expect(effectOf(mark, history)).toBe(
-    'Confirmed orders went from 15 to 5 per second and the response time went from 9 ms to 112 ms (with simulated waiting).',
+    'Before → after (with simulated waiting): buyers/s 15 → 15, accepted/s 15 → 15, confirmed/s 15 → 5, response 9 ms → 112 ms, wait for a ticket 100 ms → 100 ms.',
   );
   expect(effectOf(mark, { ...history, seconds: [] })).toMatch(/nothing to compare/);
   const marks = [mark, { ...mark, id: 2, at: 15_000, type: 'kill' as const }];
   expect(effectOf(mark, { ...history, marks })).toMatch(/too close/);
 });
 
-it.each([
-  ['a shop that catches up in bursts', (n: number) => ({ accepted: n < 10 ? 14 : [4, 45, 9, 26][n % 4] })],
-  ['single slow seconds', (n: number) => ({ p50Ms: n > 10 && n % 3 === 0 ? 900 : 9, p99Ms: 20 * n })],
-  ['a backlog that grows as before', (n: number) => ({ confirmed: 10, waitMs: 400 * n })],
-])('L12: sees no clear change in %s', (_, figures) => {
-  expect(effectOf(mark, historyOf(figures))).toBe('No clear change in speed.');
+it('L12: shows a drop in confirmations, although workers confirm in batches', () => {
+  const history = historyOf((n) => (n < 10 ? {} : { confirmed: [10, 10, 0, 20][n % 4] }));
+  expect(effectOf(mark, history)).toContain('confirmed/s 15 → 10,');
 });
 
-it('L12: does not judge the rates of a shop that is overloaded on both sides', () => {
-  const history = historyOf((n) => ({ accepted: n < 10 ? 5 : 10, failures: { OVERLOADED: 5 } }));
-  expect(effectOf(mark, history)).toMatch(/^Undecided/);
+it('L12: gives the slowest response and the failed requests around a fault', () => {
+  const history = historyOf((n) => (n === 12 ? { p99Ms: 5000, failures: { OVERLOADED: 5 } } : {}));
+  expect(effectOf({ ...mark, type: 'kill' }, history)).toMatch(
+    /slowest response 20 ms → 5(\.0)? s, failed requests 0 → 5\.$/,
+  );
 });
 
 it('L13: blames a loss on the acks of the lost orders', () => {

@@ -49,7 +49,7 @@ const MAIN_SETTINGS = new Set([
   'rate',
   'seconds',
   'replay',
-  'pace',
+  'time-factor',
 ]);
 const SINGLE_VALUES = new Set(['level', 'repeats']);
 const DEFAULT_ROUNDS = '5';

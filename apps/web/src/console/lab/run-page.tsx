@@ -1,14 +1,12 @@
-import type { LabResults, LabRun } from '@seatlog/view-contracts';
-import { useLocation } from 'preact-iso/router';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import type { LabRun } from '@seatlog/view-contracts';
+import { useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
 import { Command, FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
-import { usePolled } from '../../page/use-polled.ts';
 import { countOf, formatDateTime, formatDuration } from '../../page/formats.ts';
 import { useSubject } from '../../stream/use-subject.ts';
+import styles from './lab.module.css';
 import { RunProgress, Steps } from './run-progress.tsx';
-import { RunResults } from './run-results.tsx';
 
 export default function RunPage({ id }: { readonly id: string }) {
   const { value: run, error } = useSubject<LabRun>(`lab/${id}`);
@@ -20,10 +18,7 @@ function Run({ latest, error }: { readonly latest: LabRun; readonly error: strin
   const [paused, setPaused] = useState<LabRun | null>(null);
   const run = paused ?? latest;
   const { id, name, question, createdAt, state, finishedAttempts } = run;
-  const { compare } = useLocation().query;
-  const urlOf = (part: string) =>
-    `/api/lab/runs/${id}/${part}${compare ? `?compare=${encodeURIComponent(compare)}` : ''}`;
-  const { results, failure } = useResults(urlOf('results'), finishedAttempts);
+  const report = `/api/lab/runs/${id}/report`;
   const isRunning = state === 'running';
 
   const where = (
@@ -48,31 +43,26 @@ function Run({ latest, error }: { readonly latest: LabRun; readonly error: strin
       {capabilities.value?.mode === 'lab' && <StopButton id={id} />}
     </>
   ) : (
-    <>
+    <a class="button small" href="/lab">
+      New run
+    </a>
+  );
+  return (
+    <Page title={`Lab run ${name}`} where={where} actions={actions} {...headingOf(run)}>
+      {error !== null && <p class="message alarm">{error}</p>}
       {finishedAttempts > 0 && (
-        <>
-          <a class="button small" href={urlOf('report')}>
-            Report with all charts
+        <p class={styles['line']}>
+          <a class="button main" href={report}>
+            {isRunning ? 'Open the report so far' : 'Open the report'}
           </a>
-          <a class="button small" href={urlOf('report')} download={`${id}.html`}>
+          <a class="button" href={report} download={`${id}.html`}>
             Save as HTML
           </a>
-        </>
+        </p>
       )}
-      <a class="button small main" href="/lab">
-        New run
-      </a>
-    </>
-  );
-  if (!isRunning && finishedAttempts > 0 && results === null) return <Loading failure={failure} />;
-  return (
-    <Page title={`Lab run ${name}`} where={where} actions={actions} {...findingOf(run, results)}>
-      {error !== null && <p class="message alarm">{error}</p>}
-      <FailureMessage failure={failure} />
       {isRunning && <RunProgress run={run} />}
-      {results !== null && <RunResults id={id} results={results} />}
       {!isRunning && (
-        <details class="ruled" open={state === 'failed' || results?.findings.length !== 0}>
+        <details class="ruled" open={state === 'failed' || run.level === 'replay'}>
           <summary>Steps</summary>
           <Steps messages={run.messages} />
         </details>
@@ -89,20 +79,11 @@ function Run({ latest, error }: { readonly latest: LabRun; readonly error: strin
   );
 }
 
-/** Loads the results after each attempt. The previous ones stay visible meanwhile. */
-function useResults(url: string, finishedAttempts: number) {
-  const { value, failure, refresh } = usePolled<LabResults>(finishedAttempts > 0 ? url : null, null);
-  const shown = useRef(value);
-  shown.current = value ?? shown.current;
-  useEffect(refresh, [finishedAttempts]);
-  return { results: shown.current, failure };
-}
-
-function findingOf({ state, attempt }: LabRun, results: LabResults | null): { heading: string; lead?: string } {
+function headingOf({ state, attempt, finishedAttempts }: LabRun): { heading: string; lead?: string } {
   if (state !== 'running') {
-    return results === null
-      ? { heading: 'The run ended before its first attempt had finished' }
-      : { heading: results.headline, lead: results.detail };
+    if (finishedAttempts === 0) return { heading: 'The run ended before its first attempt had finished' };
+    const heading = state === 'finished' ? 'The run has finished' : 'The run ended early';
+    return { heading, lead: 'Its report says what was lost, and how fast the rest was.' };
   }
   const lead = 'The run continues if you close this page.';
   if (attempt === null) return { heading: 'The lab is preparing the first attempt', lead };

@@ -42,7 +42,6 @@ export interface PublicSettings extends Readonly<Partial<Record<Limit, number | 
   readonly PROTECT_CONSOLE?: boolean | undefined;
   readonly SEATLOG_LAB?: boolean | undefined;
   readonly STAGE_URL?: string | undefined;
-  readonly LAB_URL?: string | undefined;
   readonly PRODUCER_ACKS?: string | undefined;
   readonly PARTITION_KEY?: string | undefined;
   readonly SEED_DEMO_EVENT?: boolean | undefined;
@@ -136,7 +135,7 @@ export const SETTING_CHECKS: readonly PublicCheck[] = [
     title: 'the controls of the lab are off',
     services: ['booking-api', 'console'],
     find: (settings) =>
-      (['SEATLOG_LAB', 'STAGE_URL', 'LAB_URL'] as const).flatMap((name) =>
+      (['SEATLOG_LAB', 'STAGE_URL'] as const).flatMap((name) =>
         faultIf(Boolean(settings[name]), name, 'allows experiments on the running shop', 'remove it'),
       ),
   },

@@ -1,0 +1,100 @@
+/** Says under which conditions a test ran, and which of them disturbed it. Pure. */
+import type { LoadPlan } from '../../engine/plan/load-plan.ts';
+import type { Plan } from '../../engine/plan/plan.ts';
+import type { Settings } from '../../engine/plan/settings.ts';
+import { MAX_OTHERS_SHARE, machineSigns } from '../../engine/machine/noise-signs.ts';
+import type { Attempt } from '../../engine/run-folder/attempt.ts';
+import { limitOf } from '../../engine/statistics/load-figures.ts';
+import { capitalize, formatMs, formatNumber, formatPercent, plural, simulatedIn } from '../labels.ts';
+import { describeMachine } from '../sentences.ts';
+
+/** A generator that is later than this no longer offers the planned arrivals. */
+const MAX_GENERATOR_DELAY_MS = 100;
+const MAX_START_DELAY_MS = 500;
+const MIN_P99_SAMPLES = 1000;
+
+const present = (texts: readonly (string | false | null | undefined)[]): string[] =>
+  texts.filter((text) => typeof text === 'string');
+
+/** Beside a running shop, the test cannot tell that shop from other programs. */
+export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[] {
+  const { machine, counts, generatorDelayP99Ms: delayMs = 0 } = attempt;
+  const { standstillMs = 0, lateStartMs = 0, heldBackBuyers = 0, connectionLimit = 0 } = attempt.figures;
+  const signs = new Map(machine ? machineSigns(machine, []) : []);
+  const others = signs.delete('others') && target === undefined && formatPercent(machine?.othersShare ?? 0);
+  return present([
+    others &&
+      `Other programs used ${others} of the machine, and the limit for a quiet one is ${formatPercent(MAX_OTHERS_SHARE)}.`,
+    ...signs.values().map((sign) => `${capitalize(sign)}.`),
+    standstillMs > 0 && `The test itself did not run for ${formatMs(standstillMs)}, as on a machine that sleeps.`,
+    delayMs > MAX_GENERATOR_DELAY_MS &&
+      `The generator was ${formatMs(delayMs)} late (p99), and the limit is ${formatMs(MAX_GENERATOR_DELAY_MS)}.`,
+    lateStartMs > MAX_START_DELAY_MS && `A generator began ${formatMs(lateStartMs)} after --start-at.`,
+    heldBackBuyers > 0 &&
+      `${formatNumber(heldBackBuyers)} of ${plural(counts.offered, 'buyer')} found all ${plural(connectionLimit, 'connection')} of the generator in use.`,
+  ]);
+}
+
+export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): string[] {
+  const { load, notes, seed, fingerprint } = plan;
+  const simulated = simulatedIn({ plan: { ...plan, cells: [{ cell: attempt.cell, settings }] }, attempts: [attempt] });
+  const count = attempt.latencyMs.fromSchedule?.count ?? 0;
+  const { held, broken } = limitOf(attempt);
+  const step = broken ?? held;
+  return present([
+    buyersText(settings),
+    shopText(load?.target, settings, attempt),
+    simulated && `Simulated: ${simulated}.`,
+    checkText(attempt),
+    settings.profile === 'page' &&
+      settings.think > 0 &&
+      `Buyers think for up to ${formatMs(2 * settings.think)} before they pay. The time of selling leaves that out.`,
+    step &&
+      `The stages, the members and the timeline are those of the step with ${plural(step.offeredPerSecond, 'buyer')} per second.`,
+    count > 0 && count < MIN_P99_SAMPLES && `A p99 is rough with fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
+    ...notes,
+    usageText(load?.target, attempt),
+    `${load?.target ? 'The buyers' : 'The shop and the buyers'} ran on ${describeMachine(fingerprint)}. The seed was ${seed}.`,
+  ]);
+}
+
+/** Also the first line of the progress. */
+export function buyersText({ profile, crowd, patience }: Settings): string {
+  if (profile === 'fans') return 'Buyers: fans, who do what a browser does.';
+  const kind = profile === 'constant' ? 'who send one order each' : 'without pages, files or the live map';
+  const connections =
+    crowd === 'on' ? ` Each has a connection of their own, and waits ${patience} s for a response.` : '';
+  return `Buyers: profile ${profile}, ${kind}.${connections}`;
+}
+
+function shopText(target: string | undefined, settings: Settings, { shop }: Attempt): string {
+  if (target !== undefined) {
+    const acks = shop?.acks.length ? `acks=${shop.acks.join(', then ')}` : 'acks unknown';
+    return `Shop: ${target}, ${acks}, ${shop?.partitions ? plural(shop.partitions, 'partition') : 'partitions unknown'}.`;
+  }
+  const parts = [
+    `acks=${settings.acks}`,
+    settings.brokers > 1 && `min.insync.replicas=${settings['min-isr']}`,
+    plural(settings.partitions, 'partition'),
+    plural(settings.workers, 'worker'),
+    plural(settings.apis, 'API'),
+    plural(settings.brokers, 'broker'),
+  ];
+  return `Shop: a temporary one, which began with ${present(parts).join(', ')}.`;
+}
+
+function checkText({ check, verdict }: Attempt): string | false {
+  const orders = plural(verdict.lost?.examined ?? 0, 'order');
+  if (check === 'outside')
+    return `Check: from outside only, of the final state of ${orders}, their seats, and the seat map.`;
+  return check === 'full' && 'Check: a full audit of all orders of the shop in PostgreSQL, Redis and the log.';
+}
+
+function usageText(target: string | undefined, { figures: { machineShare }, machine }: Attempt): string | false {
+  const others = target === undefined ? (machine?.othersShare ?? null) : null;
+  const shares = present([
+    machineShare !== undefined && `The cores were busy ${formatPercent(machineShare)} of the time.`,
+    others !== null && others <= MAX_OTHERS_SHARE && `Other programs used ${formatPercent(others)} of the machine.`,
+  ]);
+  return shares.length > 0 && shares.join(' ');
+}

@@ -1,0 +1,270 @@
+/** The tables of a report in their order. The terminal, Markdown and HTML only lay them out. Pure. */
+import type { Times } from '../../engine/run-folder/sale-facts.ts';
+import { largestStages, MAX_BACKLOG_GROWTH } from '../../engine/statistics/hints.ts';
+import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
+import { stageTable } from '../stage-charts.ts';
+import type { Table } from '../tables.ts';
+import { rowOf, type ValueRow } from './comparison.ts';
+import { rehearsalFacts, rehearsalSections } from './rehearsal.ts';
+import type { LoadResult } from './result.ts';
+import type { TestResult } from './test-result.ts';
+import { thresholdText } from './verdict.ts';
+
+export interface Section {
+  readonly title: string;
+  /** How to read the table. The terminal leaves it out. */
+  readonly guide: string;
+  readonly table: Table;
+  /** What follows from the table by arithmetic. */
+  readonly notes?: readonly string[];
+  /** `figures` and `stages` are drawn in HTML. `text` has a last column of sentences. */
+  readonly style?: 'figures' | 'stages' | 'text';
+}
+
+export type Fact = readonly [label: string, value: string, remark: string];
+
+const TWO_TIMES = 'Two times are those of a typical order and of the slowest 5 %.';
+const CPU = 'CPU is the time per accepted order, and the part of a core in the busiest three seconds.';
+const MAX_LISTED_PARTITIONS = 4;
+
+const hasRows = ({ table }: Section): boolean => table.length > 1;
+const time = (ms: number | null | undefined): string => (typeof ms === 'number' ? formatMs(ms) : '–');
+const percent = (share: number | null | undefined): string => (typeof share === 'number' ? formatPercent(share) : '–');
+const times = (both: Times | null): string => (both ? `${formatMs(both.typicalMs)} / ${formatMs(both.slowMs)}` : '–');
+
+/** A list has one table. `maxRows` limits the tables that can have thousands of rows. */
+export function sectionsOf(result: LoadResult, maxRows: number): Section[] {
+  const { comparison, tests } = result;
+  if (comparison) return [rowSection('Values', 'value', comparison.values)].filter(hasRows);
+  const repeats = tests.map((test) => ({ value: String(test.repeat), ...rowOf([test]) }));
+  return [...testSections(result, maxRows), rowSection('All tests', 'test', repeats)].filter(hasRows);
+}
+
+export function testSections(test: TestResult, maxRows: number): Section[] {
+  if (test.figures['buyers'] === undefined) return [];
+  const sections: Section[] = [
+    { title: 'Figures', guide: '', style: 'figures', table: [['figure', 'value', ''], ...factsOf(test)] },
+    thresholdSection(test),
+    failureSection(test),
+    stepSection(test),
+    ...(test.rehearsal ? rehearsalSections(test, test.rehearsal, maxRows) : []),
+    {
+      title: 'Where the time went',
+      guide:
+        'The way of an order, from its buyer to its confirmation. The division between the last two stages is an estimate.',
+      style: 'stages',
+      table: stageTable(test.stages),
+      notes: largestStages(test.stages),
+    },
+    ...memberSections(test, maxRows),
+    timelineSection(test, maxRows),
+  ];
+  return sections.filter(hasRows);
+}
+
+function factsOf(test: TestResult): Fact[] {
+  const { figures, orders, steps, rehearsal, keptUp } = test;
+  const value = (name: string): string => (name in figures ? formatValue(name, figures[name] ?? 0) : '–');
+  const period =
+    steps.length > 0 ? 'in one step' : `${plural(orders.accepted, 'order')} in ${value('sellingMs')} of selling`;
+  const growth = `; it grew by ${value('backlogGrowthShare')} of the orders, and keeping up is below ${formatPercent(MAX_BACKLOG_GROWTH)}`;
+  const rates: Fact[] = [
+    ['Offered', value('offeredPerSecond'), steps.length > 0 ? 'in one step' : plural(figures['buyers'] ?? 0, 'buyer')],
+    ['Accepted', value('ratePerSecond'), period],
+    ['Confirmed', value('confirmedPerSecond'), 'while selling'],
+  ];
+  const facts: (Fact | false)[] = [
+    ...(rehearsal ? rehearsalFacts(test, rehearsal) : rates),
+    ['To the response', `p99 ${value('p99Ms')}`, `p50 ${value('p50Ms')}, slowest ${value('maxMs')}`],
+    [
+      'To the confirmation',
+      `p99 ${value('confirmP99Ms')}`,
+      `p50 ${value('confirmP50Ms')}, slowest ${value('confirmMaxMs')}`,
+    ],
+    ['Backlog', value('maxBacklog'), `orders at most${keptUp === null ? '' : growth}`],
+    'workersInDatabase' in figures && [
+      'In PostgreSQL',
+      `${(figures['workersInDatabase'] ?? 0).toFixed(2)} workers`,
+      `on average; longest query seen ${value('longestQueryMs')}`,
+    ],
+    Boolean(figures['limitedPayments']) && ['Provider', value('limitedPayments'), 'payments met its rate limit'],
+    ['Failed buyers', value('failedBuyers'), otherBuyers(figures)],
+  ];
+  return facts.filter((fact) => fact !== false);
+}
+
+function otherBuyers(figures: TestResult['figures']): string {
+  const counts = Object.entries({
+    noResponseBuyers: 'without a response',
+    dropped: 'not sent',
+    acceptedAfterLeaving: 'accepted after leaving',
+    queuedBuyers: 'queued',
+    leftBuyers: 'left without paying',
+    soldOutBuyers: 'found no free seat',
+    takenSeats: 'requests for a taken seat',
+    declinedCards: 'cards declined',
+    lateRejections: 'rejected by the database',
+  }).flatMap(([name, what]) => (figures[name] ? `${formatNumber(figures[name])} ${what}` : []));
+  return [`${formatValue('Share', figures['failedBuyerShare'] ?? 0)} of all`, listOf(counts, 'and')]
+    .filter(Boolean)
+    .join('; ');
+}
+
+function thresholdSection({ thresholds }: TestResult): Section {
+  const rows = thresholds.map((one) => [one.name, `${one.held ? '✓' : '✗'} ${thresholdText(one)}`]);
+  const guide = 'A default threshold is listed only if it was missed.';
+  return { title: 'Thresholds', guide, style: 'text', table: [['name', 'result'], ...rows] };
+}
+
+function failureSection({ failures }: TestResult): Section {
+  const rows = failures.map((one) => [
+    one.reason,
+    formatNumber(one.requests),
+    formatNumber(one.buyers),
+    one.explanation,
+  ]);
+  const guide = 'Each retry counts as a request. A seat that is taken or a declined card is not a failure.';
+  return { title: 'Failures', guide, style: 'text', table: [['reason', 'requests', 'buyers', 'meaning'], ...rows] };
+}
+
+function stepSection({ steps }: TestResult): Section {
+  const rows = steps.map((step) => [
+    ...[step.offeredPerSecond, step.ackedPerSecond, step.confirmedPerSecond, step.maxBacklog].map(optional),
+    ...[step.p50Ms, step.p99Ms].map(formatMs),
+    step.held ? '✓ held' : `✗ ${step.missed.map(({ name }) => saleLabel(name)).join(', ')}`,
+  ]);
+  const header = ['buyers/s', 'accepted/s', 'confirmed/s', 'backlog', 'p50', 'p99', 'thresholds'];
+  return {
+    title: 'Steps of the search',
+    guide: 'A step that missed a threshold was tried twice.',
+    table: [header, ...rows],
+  };
+}
+
+function memberSections({ workers, partitions, brokers, apis, processes }: TestResult, maxRows: number): Section[] {
+  const cpuOf = (name: string): string[] => {
+    const process = processes.find((one) => one.name === name);
+    return [time(process?.cpuMsPerOrder), percent(process?.peakCores)];
+  };
+  const cpu = ['CPU per order', 'of a core'];
+  const named = new Set([...workers, ...brokers, ...apis].map(({ name }) => name));
+  const numbers = (own: readonly number[]): string =>
+    own.length > MAX_LISTED_PARTITIONS ? `${own.length} of them` : own.join(', ') || 'none';
+  const shown = notablePartitions(partitions, maxRows);
+  return [
+    {
+      title: 'Workers',
+      guide: `A worker is busy while it has undecided seats. That and its time per seat are estimates from the times of its decisions. ${TWO_TIMES} ${CPU}`,
+      table: [
+        ['worker', 'partitions', 'records', 'busy', 'per seat', 'wait (typical / slow)', ...cpu],
+        ...workers.map(({ name, partitions: own, share, busyShare, msPerSeat, wait }) => [
+          ...[name, numbers(own), percent(share), percent(busyShare), time(msPerSeat), times(wait)],
+          ...cpuOf(name),
+        ]),
+      ],
+    },
+    {
+      title: 'Partitions',
+      guide: `The leader is that of the beginning, and the wait lasts from the response to the decision. ${TWO_TIMES}`,
+      table: [
+        ['partition', 'leader', 'records', 'share', 'acknowledged (typical / slow)', 'wait (typical / slow)'],
+        ...shown.map(({ name, leader, records, share, acknowledgement, wait }) => [
+          ...[name, leader ?? '–', formatNumber(records), percent(share)],
+          ...[acknowledgement, wait].map(times),
+        ]),
+      ],
+      notes:
+        shown.length < partitions.length
+          ? [`These are the busiest and the slowest of ${plural(partitions.length, 'partition')}.`]
+          : [],
+    },
+    {
+      title: 'Brokers',
+      guide: `The test sends each of several brokers a probe a few times a second, which needs no other broker. A broker is behind if it alone lacks records then. ${TWO_TIMES} ${CPU}`,
+      table: [
+        ['broker', 'led records', 'acknowledged (typical / slow)', 'probe (typical / slow)', 'behind', ...cpu],
+        ...brokers.map(({ name, share, acknowledgement, response, behindShare }) => [
+          ...[name, percent(share), times(acknowledgement), times(response), percent(behindShare)],
+          ...cpuOf(name),
+        ]),
+      ],
+    },
+    {
+      title: 'APIs',
+      guide: `An API can use one core. ${TWO_TIMES} ${CPU}`,
+      table: [
+        ['API', 'orders', 'response (typical / slow)', ...cpu],
+        ...apis.map(({ name, share, response }) => [name, percent(share), times(response), ...cpuOf(name)]),
+      ],
+    },
+    {
+      title: named.size > 0 ? 'Other processes' : 'Processes',
+      guide: CPU,
+      table: [
+        ['process', ...cpu],
+        ...processes.flatMap(({ name }) => (named.has(name) ? [] : [[name, ...cpuOf(name)]])),
+      ],
+    },
+  ];
+}
+
+function notablePartitions(partitions: TestResult['partitions'], maxRows: number): TestResult['partitions'] {
+  if (partitions.length <= maxRows) return partitions;
+  const topBy = (read: (one: (typeof partitions)[number]) => number | undefined) =>
+    partitions.toSorted((a, b) => (read(b) ?? 0) - (read(a) ?? 0)).slice(0, maxRows / 3);
+  const notable = [
+    topBy((one) => one.records),
+    topBy((one) => one.acknowledgement?.slowMs),
+    topBy((one) => one.wait?.slowMs),
+  ];
+  return partitions.filter((one) => notable.flat().includes(one));
+}
+
+/** If there are too many events, the failed requests and then the latest ones are left out. */
+function timelineSection({ timeline }: TestResult, maxRows: number): Section {
+  const seconds = (ms: number): string => (ms / 1000).toFixed(1);
+  const kept = timeline
+    .toSorted((a, b) => Number(a.type === 'failures') - Number(b.type === 'failures'))
+    .slice(0, maxRows);
+  const rows = timeline
+    .filter((event) => kept.includes(event))
+    .map(({ fromMs, toMs, text, setting }) => [
+      `${seconds(fromMs)}${toMs === null ? '' : `–${seconds(toMs)}`} s`,
+      toMs === null ? '' : `${(Number(seconds(toMs)) - Number(seconds(fromMs))).toFixed(1)} s`,
+      setting ? `${text} (${setting})` : text,
+    ]);
+  const omitted = timeline.length - rows.length;
+  return {
+    title: 'Timeline',
+    guide: 'The time counts from the first buyer. What concerns the brokers is accurate to about half a second.',
+    style: 'text',
+    table: [['time', 'lasted', 'event'], ...(rows.length > 0 ? rows : [['', '', 'The test saw no event.']])],
+    notes: omitted > 0 ? [`The JSON has ${plural(omitted, 'further event')}.`] : [],
+  };
+}
+
+const COLUMNS = {
+  failedBuyers: 'failed buyers',
+  p50Ms: 'response p50',
+  p99Ms: 'p99',
+  confirmP50Ms: 'confirmation p50',
+  confirmP99Ms: 'p99',
+  ratePerSecond: 'accepted',
+  confirmedPerSecond: 'confirmed',
+  limitPerSecond: 'held',
+  mostSoldMs: '90 % sold',
+  errorFans: 'saw an error',
+};
+
+/** Losses come first, and then the times to the response and to the confirmation. */
+function rowSection(title: string, first: string, rows: readonly Omit<ValueRow, 'label' | 'repeat'>[]): Section {
+  const columns = Object.entries(COLUMNS).filter(([name]) => rows.some(({ figures }) => name in figures));
+  const body = rows.map(({ value, lost, figures, keptUp, tests }) => [
+    value,
+    lost === null ? '?' : formatNumber(lost),
+    ...columns.map(([name]) => (name in figures ? formatValue(name, figures[name] ?? 0) : '–')),
+    keptUp === null ? '–' : tests > 1 ? `${keptUp} of ${tests}` : keptUp > 0 ? 'yes' : 'no',
+  ]);
+  const guide = `The workers have kept up if the backlog grew by less than ${formatPercent(MAX_BACKLOG_GROWTH)} of the accepted orders.`;
+  return { title, guide, table: [[first, 'lost', ...columns.map(([, heading]) => heading), 'kept up'], ...body] };
+}

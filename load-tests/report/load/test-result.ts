@@ -1,0 +1,204 @@
+/** The result of one test, from the record of its attempt. What an earlier release did not record stays empty. Pure. */
+import type { OrderStage } from '@seatlog/contracts';
+import type { LoadPlan } from '../../engine/plan/load-plan.ts';
+import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
+import { defaultSettings } from '../../engine/plan/settings.ts';
+import type { Attempt, ConfirmationPoint, LimitStep, SeriesPoint } from '../../engine/run-folder/attempt.ts';
+import { FAN_FIGURES, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+import type { Members, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
+import { failedTrial } from '../../engine/runner/measure-trial.ts';
+import { hintsOf, MAX_BACKLOG_GROWTH } from '../../engine/statistics/hints.ts';
+import {
+  hasFigures,
+  judgeThresholds,
+  limitOf,
+  type LoadOutcome,
+  outcomeOf,
+  type ThresholdResult,
+  valueOf,
+} from '../../engine/statistics/load-figures.ts';
+import { sum } from '../../engine/statistics/sum.ts';
+import { faultLabel, plural } from '../labels.ts';
+import { conditionsOf, disturbancesOf } from './conditions.ts';
+import { problemsOf, verdictOf } from './verdict.ts';
+
+/** The figures of every test. A threshold can name each of them. */
+export const LOAD_FIGURES = [
+  ...['buyers', 'offeredPerSecond', 'sellingMs', 'ratePerSecond', 'confirmedPerSecond', 'limitPerSecond'],
+  ...['p50Ms', 'p99Ms', 'maxMs', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs'],
+  ...['maxBacklog', 'backlogGrowthShare', 'stallMs', 'requests', 'failed', 'failedShare'],
+  ...['failedBuyers', 'failedBuyerShare', 'noResponseBuyers', 'dropped', 'acceptedAfterLeaving'],
+  ...['queuedBuyers', 'leftBuyers', 'soldOutBuyers', 'soldOutShare', 'takenSeats', 'declinedCards', 'lateRejections'],
+  ...['seatsPerSecond', 'workerMsPerSeat', 'workersInDatabase', 'longestQueryMs', 'limitedPayments', 'cpuMsPerOrder'],
+];
+
+const NO_MEMBERS: Members = { workers: [], partitions: [], brokers: [], apis: [] };
+
+/** Confirmations can go on after the last buyer, and buyers can come after the last confirmation. */
+export type Second = Partial<SeriesPoint & ConfirmationPoint> & { readonly second: number };
+
+export interface TestResult extends Members {
+  /** The options of its value in a list, such as `--workers 4`. */
+  readonly value: string | null;
+  readonly repeat: number;
+  readonly outcome: LoadOutcome;
+  readonly verdict: readonly string[];
+  readonly check: 'outside' | 'full' | null;
+  /** Null where the check cannot tell. */
+  readonly orders: { readonly accepted: number } & Readonly<Record<'confirmed' | 'lost' | 'soldTwice', number | null>>;
+  /** One sentence for each check that failed. */
+  readonly problems: readonly string[];
+  /** Null if no order went through the workers, and in a search. */
+  readonly keptUp: boolean | null;
+  readonly figures: Readonly<Record<string, number>>;
+  readonly thresholds: readonly ThresholdResult[];
+  readonly failures: readonly { reason: string; requests: number; buyers: number; explanation: string }[];
+  readonly stages: readonly OrderStage[];
+  readonly processes: readonly { name: string; cpuMsPerOrder: number | null; peakCores: number | null }[];
+  readonly timeline: readonly SaleEvent[];
+  readonly hints: readonly string[];
+  /** What makes the speeds of this test unfit for a comparison. */
+  readonly disturbances: readonly string[];
+  readonly conditions: readonly string[];
+  /** Only with `--find-limit`. */
+  readonly steps: readonly LimitStep[];
+  /** Only with fans. */
+  readonly rehearsal: Rehearsal | null;
+  /** For the charts. The JSON leaves them out. */
+  readonly seconds: readonly Second[];
+}
+
+export const flagsOf = ({ dimensions }: Plan, { settings }: PlannedCell): string =>
+  dimensions.map(({ name }) => `--${name} ${settings[name]}`).join(' ');
+
+export function testResultOf(plan: Plan, recorded: Attempt | undefined): TestResult {
+  const attempt = recorded ?? missingAttempt(plan);
+  const load: LoadPlan = plan.load ?? { thresholds: [], settleMs: 0 };
+  const cell = plan.cells.find((one) => one.cell === attempt.cell) ?? { cell: '', settings: defaultSettings };
+  const { counts, steps = [], members = NO_MEMBERS } = attempt;
+  const isMeasured = hasFigures(attempt);
+  const figures = isMeasured ? figuresOf(load, attempt) : {};
+  const growth =
+    steps.length > 0 || counts.acked === 0 || cell.settings.mode === 'sync' ? undefined : figures['backlogGrowthShare'];
+  const keptUp = growth === undefined ? null : growth < MAX_BACKLOG_GROWTH;
+  const isBehind =
+    keptUp === false || limitOf(attempt).broken?.missed.some(({ name }) => name === 'backlogGrowthShare');
+  const seconds = secondsOf(attempt);
+  const facts = {
+    value: plan.cells.length > 1 ? flagsOf(plan, cell) : null,
+    repeat: attempt.round,
+    outcome: outcomeOf(load, attempt),
+    check: attempt.check ?? null,
+    orders: ordersOf(attempt),
+    problems: problemsOf(attempt),
+    keptUp,
+    figures,
+    thresholds: load.findsLimit || !isMeasured ? [] : judgeThresholds(load.thresholds, attempt),
+    failures: failuresOf(attempt),
+    stages: attempt.stages ?? [],
+    ...members,
+    processes: processesOf(attempt),
+    timeline: timelineOf(attempt),
+    hints: hintsOf(members, figures, isBehind === true),
+    disturbances: disturbancesOf(load, attempt),
+    conditions: isMeasured ? conditionsOf(plan, cell.settings, attempt) : [],
+    steps,
+    rehearsal: attempt.rehearsal ?? null,
+    seconds,
+  };
+  return { verdict: verdictOf(facts, attempt), ...facts };
+}
+
+function ordersOf({ counts, figures, latencyMs, verdict, steps }: Attempt): TestResult['orders'] {
+  return {
+    accepted: counts.acked,
+    confirmed: figures['confirmed'] ?? (steps ? null : (latencyMs.toConfirmation?.count ?? null)),
+    lost: verdict.lost?.found ?? null,
+    soldTwice: verdict.oversold?.found ?? null,
+  };
+}
+
+function missingAttempt({ createdAt, cells }: Plan): Attempt {
+  const place = { number: 1, round: 1, place: 1, cell: cells[0]?.cell ?? '', twin: false };
+  return { ...place, startedAt: createdAt, rate: 0, ...failedTrial('It was interrupted, or is still running.') };
+}
+
+/** The counts of a search are those of all its steps, and its speeds those of the highest step that held. */
+function figuresOf({ thresholds }: LoadPlan, attempt: Attempt): Record<string, number> {
+  const { held, broken } = limitOf(attempt);
+  const step = held ?? broken;
+  const ofStep: Readonly<Record<string, number>> = step
+    ? {
+        offeredPerSecond: step.offeredPerSecond,
+        ratePerSecond: step.ackedPerSecond,
+        p50Ms: step.p50Ms,
+        p99Ms: step.p99Ms,
+        maxMs: step.maxMs,
+      }
+    : {};
+  const names = new Set([
+    ...LOAD_FIGURES,
+    ...(attempt.rehearsal ? FAN_FIGURES : []),
+    ...thresholds.map(({ name }) => name),
+  ]);
+  return Object.fromEntries(
+    [...names].flatMap((name) => {
+      const value = ofStep[name] ?? valueOf(name, attempt);
+      return value === undefined ? [] : [[name, value]];
+    }),
+  );
+}
+
+function failuresOf({ failures = [], buyerFailures = [] }: Attempt): TestResult['failures'] {
+  return [...Map.groupBy([...failures, ...buyerFailures], ({ reason }) => reason)].map(([reason, [first]]) => ({
+    reason,
+    requests: failures.find((one) => one.reason === reason)?.count ?? 0,
+    buyers: buyerFailures.find((one) => one.reason === reason)?.count ?? 0,
+    explanation: first?.explanation ?? '',
+  }));
+}
+
+/** The one with the most CPU time first. */
+function processesOf({ cpuMsPerThousand, peakCores = {} }: Attempt): TestResult['processes'] {
+  return [...new Set([...Object.keys(cpuMsPerThousand), ...Object.keys(peakCores)])]
+    .map((name) => ({
+      name,
+      cpuMsPerOrder: name in cpuMsPerThousand ? (cpuMsPerThousand[name] ?? 0) / 1000 : null,
+      peakCores: peakCores[name] ?? null,
+    }))
+    .sort((a, b) => (b.cpuMsPerOrder ?? 0) - (a.cpuMsPerOrder ?? 0));
+}
+
+/** The seconds of a search run through all its steps, while its events are those of one step. */
+function timelineOf({ timeline, fault, series, steps }: Attempt): SaleEvent[] {
+  const ofFault: SaleEvent[] = fault
+    ? [{ type: 'fault', fromMs: fault.atMs, toMs: null, text: faultLabel(fault.name) }]
+    : [];
+  return [...(timeline ?? ofFault), ...(steps ? [] : failureEvents(series))].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** One event for each series of seconds in which requests failed for the same reason. */
+function failureEvents(series: readonly SeriesPoint[]): SaleEvent[] {
+  const points = series.flatMap(({ second, failures = {} }) =>
+    Object.entries(failures).flatMap(([reason, count]) => (count > 0 ? { second, reason, count } : [])),
+  );
+  return [...Map.groupBy(points, ({ reason }) => reason)].flatMap(([reason, own]) =>
+    [...Map.groupBy(own, ({ second }, index) => second - index).values()].map((successive) => ({
+      type: 'failures',
+      fromMs: 1000 * ((successive[0]?.second ?? 1) - 1),
+      toMs: 1000 * (successive.at(-1)?.second ?? 1),
+      text: `${plural(sum(successive.map(({ count }) => count)), 'request')} failed with ${reason}.`,
+    })),
+  );
+}
+
+function secondsOf({ series, confirmations = [] }: Attempt): Second[] {
+  const bySecond = Map.groupBy([...series, ...confirmations], ({ second }) => second);
+  const end = Math.max(series.at(-1)?.second ?? 0, confirmations.at(-1)?.second ?? 0);
+  // After the last decision, nothing is confirmed and nothing waits.
+  const idle = confirmations.length > 0 ? { confirmed: 0, backlog: 0 } : {};
+  return Array.from({ length: end }, (_, index) => {
+    const [first, second] = bySecond.get(index + 1) ?? [];
+    return { ...idle, ...first, ...second, second: index + 1 };
+  });
+}

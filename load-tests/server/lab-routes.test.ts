@@ -1,0 +1,55 @@
+// @module-tag long
+import { folderOfSuite } from '@seatlog/local-stack/testing';
+import type { LabPlan } from '@seatlog/view-contracts';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { ControlServer } from './control-server.ts';
+import { findRun, listRuns } from '../engine/run-folder/run-folder.ts';
+import { activeRun } from '../engine/runner/machine-lock.ts';
+import { addLabRoutes } from './lab-routes.ts';
+
+const directory = folderOfSuite();
+const server = new ControlServer();
+const headers = { authorization: `Bearer ${server.key}`, 'content-type': 'application/json' };
+
+beforeAll(async () => {
+  // The lock of the machine is in the temporary directory.
+  vi.stubEnv('TMPDIR', directory).stubEnv('SEATLOG_LAB_DIR', directory);
+  addLabRoutes(server.routes);
+  await server.listen();
+});
+afterAll(async () => {
+  await server[Symbol.asyncDispose]();
+  vi.unstubAllEnvs();
+});
+
+async function post(matrix: object, query = '') {
+  const request = { method: 'POST', headers, body: JSON.stringify(matrix) };
+  const response = await fetch(`${server.url}/lab/runs?${query}`, request);
+  return { status: response.status, ...((await response.json()) as LabPlan) };
+}
+
+it('plans a matrix or a changed experiment without starting it, and explains invalid settings', async () => {
+  expect(await post({ acks: [1, 'all'], repeats: 2 }, 'dryRun=true')).toMatchObject({
+    cells: 2,
+    attempts: 6,
+    command: 'npx seatlog lab run --acks 1,all --repeats 2',
+  });
+  expect(await post({ repeats: 1 }, 'dryRun=true&experiment=acks-and-death')).toMatchObject({
+    rounds: 1,
+    command: 'npx seatlog lab run acks-and-death --repeats 1',
+  });
+  expect(await post({ akcs: 1 })).toEqual({ status: 400, detail: expect.stringContaining('Did you mean acks?') });
+  expect(listRuns()).toEqual([]);
+});
+
+it('starts one run at a time, which a terminal can interrupt', async () => {
+  const matrix = { brokers: 1, rate: 10, seconds: 600, repeats: 1 };
+  const { id } = await post(matrix);
+  expect(await post(matrix)).toEqual({ status: 409, detail: expect.stringContaining(id) });
+  const folder = findRun(id);
+  expect((await fetch(`${server.url}/lab/runs/${encodeURIComponent(`./${id}`)}`, { headers })).status).toBe(404);
+  expect((await fetch(`${server.url}/lab/runs/${id}`)).status).toBe(401);
+  await expect.poll(() => folder.events().length).toBeGreaterThan(1);
+  process.kill(activeRun()!.pid, 'SIGINT');
+  await expect.poll(() => folder.events().at(-1)).toMatchObject({ type: 'ended', state: 'interrupted' });
+});
