@@ -55,8 +55,27 @@ export interface Plan {
 }
 
 /** Format version of all files in the folder of a run. */
-export const RUN_VERSION = 1;
+export const RUN_VERSION = 2;
 
 export const planFile = (plan: Plan): string => `${JSON.stringify({ version: RUN_VERSION, ...plan })}\n`;
+
+const RENAMED_SETTINGS: Readonly<Record<string, SettingName>> = { pace: 'time-factor', 'queue-pace': 'pace' };
+const RENAMED_PROFILES: Readonly<Record<string, string>> = { spike: 'peak', crowd: 'queue' };
+
+/** Version 1 had other names for two settings and two profiles. The names of its cells stay, because attempts refer to them. */
+export function fromVersion1(plan: Plan): Plan {
+  const valueOf = (name: string, value: SettingValue): SettingValue =>
+    (name === 'profile' && RENAMED_PROFILES[value]) || value;
+  const renamed = (settings: Settings) =>
+    Object.entries(settings).map(([name, value]) => [RENAMED_SETTINGS[name] ?? name, valueOf(name, value)]);
+  return {
+    ...plan,
+    cells: plan.cells.map((cell) => ({ ...cell, settings: Object.fromEntries(renamed(cell.settings)) as Settings })),
+    dimensions: plan.dimensions.map(({ name, values }) => ({
+      name: RENAMED_SETTINGS[name] ?? name,
+      values: values.map((value) => valueOf(name, value)),
+    })),
+  };
+}
 
 export const settingsOfCells = ({ cells }: Pick<Plan, 'cells'>): Settings[] => cells.map(({ settings }) => settings);

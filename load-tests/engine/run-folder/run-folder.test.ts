@@ -10,14 +10,14 @@ const plan = planRun(parseMatrix({ rate: 100, repeats: 1 }), { name: 'known', co
 
 function createNewerRun(root: string): RunFolder {
   const folder = RunFolder.create({ ...plan, run: '2020-01-01-000000-later' }, root);
-  folder.write('plan.json', '{"version":2}');
+  folder.write('plan.json', '{"version":3}');
   return folder;
 }
 
 describe('the folder of a run', () => {
   it('has a format version', () => {
     const folder = RunFolder.create(plan, folderOfTest());
-    expect(JSON.parse(readFileSync(join(folder.path, 'plan.json'), 'utf8'))).toMatchObject({ version: 1 });
+    expect(JSON.parse(readFileSync(join(folder.path, 'plan.json'), 'utf8'))).toMatchObject({ version: 2 });
     expect(folder.plan()).toEqual(plan);
   });
 
@@ -25,9 +25,20 @@ describe('the folder of a run', () => {
     const root = folderOfTest();
     createNewerRun(root);
     const known = RunFolder.create({ ...plan, run: '2019-01-01-000000-known' }, root);
-    expect(() => findRun('later', root).read()).toThrow('has format version 2');
-    expect(() => findRun('later', root).openEvents()).toThrow('has format version 2');
+    expect(() => findRun('later', root).read()).toThrow('has format version 3');
+    expect(() => findRun('later', root).openEvents()).toThrow('has format version 3');
     expect(findRun('known', root).id).toBe(known.id);
+  });
+
+  it('translates the settings of version 1', () => {
+    const folder = RunFolder.create(plan, folderOfTest());
+    const cells = [{ cell: 'pace=0.4', settings: { pace: 0.4, 'queue-pace': 80, profile: 'crowd' } }];
+    const dimensions = [{ name: 'pace', values: [0.4] }];
+    folder.write('plan.json', JSON.stringify({ ...plan, version: 1, cells, dimensions }));
+    expect(folder.plan()).toMatchObject({
+      cells: [{ cell: 'pace=0.4', settings: { 'time-factor': 0.4, pace: 80, profile: 'queue' } }],
+      dimensions: [{ name: 'time-factor' }],
+    });
   });
 
   it('keeps its logs if it is newer', () => {

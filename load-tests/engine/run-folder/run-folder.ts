@@ -13,7 +13,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { versionProblem } from '@seatlog/booking';
 import { layoutDirectory, lockHolder } from '@seatlog/local-stack';
 import { CommandError, errorMessage, readTextFile } from '@seatlog/runtime';
-import { type Plan, planFile, RUN_VERSION } from '../plan/plan.ts';
+import { fromVersion1, type Plan, planFile, RUN_VERSION } from '../plan/plan.ts';
 import { defaultSettings } from '../plan/settings.ts';
 import type { Attempt, Capacity, Run } from './attempt.ts';
 import type { LabEvent, LabEventBody } from './events.ts';
@@ -62,11 +62,12 @@ export class RunFolder {
 
   /** Settings that did not exist at the time of the run have their defaults. Throws for a newer version. */
   plan(): Plan {
-    const { version, ...plan } = { ...(this.#json('plan.json') as Plan & { readonly version?: unknown }) };
+    const { version = 1, ...stored } = { ...(this.#json('plan.json') as Plan & { readonly version?: unknown }) };
     const problem = versionProblem(`The run ${this.path}`, version, RUN_VERSION);
     if (problem !== null) throw new CommandError(problem);
-    if (!Array.isArray(plan.order))
+    if (!Array.isArray(stored.order))
       throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
+    const plan = version === 1 ? fromVersion1(stored) : stored;
     const cells = plan.cells.map((cell) => ({ ...cell, settings: { ...defaultSettings, ...cell.settings } }));
     return { ...plan, cells };
   }
