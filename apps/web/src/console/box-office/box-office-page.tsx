@@ -6,16 +6,13 @@ import { countOf, formatMoney } from '../../page/formats.ts';
 import { type Failure, isRefusal, sendRequest } from '../../page/http.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import { FailureMessage, Loading, Page } from '../page.tsx';
-import { withDoubt } from '../use-action.ts';
 import styles from './box-office.module.css';
+import { explained } from './failure-texts.ts';
 import { IssuedOrder } from './issued-order.tsx';
 import { SeatButtons } from './seat-buttons.tsx';
 
 const POLL_MS = 2000;
 const KINDS: Readonly<Record<IssueKind, string>> = { 'box-office': 'Sold at the box office', guest: 'Guest, free' };
-
-const MAY_BE_ISSUED = 'The tickets may have been issued.';
-const SEND_AGAIN = 'Send the form again as it is: that issues nothing twice.';
 
 /** `randomUUID` exists only with HTTPS. */
 const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
@@ -150,31 +147,4 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
       </button>
     </form>
   );
-}
-
-/** The hints of the booking API are for programs. */
-function explained(failure: Failure, chosen: readonly OfferedSeat[]): Failure {
-  const { problem } = failure;
-  if (problem === null) return withDoubt(failure, MAY_BE_ISSUED, SEND_AGAIN);
-  const say = (detail: string, hint: string): Failure => ({ ...failure, problem: { ...problem, detail, hint } });
-  const detail = problem.detail.replace(/\.?$/, '.');
-  switch (problem.code) {
-    case 'SEAT_TAKEN': {
-      const places = (problem.seats ?? []).map((id) => chosen.find(({ seatId }) => seatId === id)?.place ?? id);
-      return say(places.map((place) => `${place} is sold, or held by a buyer.`).join(' '), 'Nothing was issued.');
-    }
-    case 'TOTAL_CHANGED':
-      return say('A price has changed, so nothing was issued.', 'Remove the seats, and choose them again.');
-    case 'IDEMPOTENCY_MISMATCH':
-      return say(
-        'Your previous attempt may have issued its tickets.',
-        'Look for them under Orders before you continue.',
-      );
-    case 'OPERATOR_REQUIRED':
-      return say(detail, problem.hint);
-    default:
-      return isRefusal(failure) && problem.code !== 'IDEMPOTENCY_IN_FLIGHT'
-        ? say(detail, '')
-        : say(`${MAY_BE_ISSUED} ${detail}`, SEND_AGAIN);
-  }
 }
