@@ -57,9 +57,8 @@ function toAttempt(rest: readonly string[], context: AcquireContext): Attempt {
 export function parseTakenSeats(rest: readonly string[], eventId: string): TakenSeat[] {
   const seats: TakenSeat[] = [];
   for (let index = 0; index + 1 < rest.length; index += 2) {
-    const mark = rest[index + 1];
-    const state = mark === 'S' ? 'SOLD' : 'HELD';
-    seats.push({ seatId: `${eventId}:${rest[index]}`, state, heldByYou: mark === 'Y' });
+    const state = rest[index + 1] === 'S' ? 'SOLD' : 'HELD';
+    seats.push({ seatId: `${eventId}:${rest[index]}`, state });
   }
   return seats;
 }

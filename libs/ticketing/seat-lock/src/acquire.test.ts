@@ -39,7 +39,7 @@ describe.each(topologies)('acquiring seats (%s)', (topology) => {
     await acquired(fixture.lock, requestOf('ann', [OTHER_SEAT]));
     expect(await fixture.lock.acquire(requestOf('bob', [SEAT, OTHER_SEAT, THIRD_SEAT]))).toEqual({
       type: 'taken',
-      seats: [{ seatId: OTHER_SEAT, state: 'HELD', heldByYou: false }],
+      seats: [{ seatId: OTHER_SEAT, state: 'HELD' }],
     });
     const states = await fixture.lock.readSeats([SEAT, OTHER_SEAT, THIRD_SEAT]);
     expect(states.map((seat) => seat.state)).toEqual(['FREE', 'HELD', 'FREE']);

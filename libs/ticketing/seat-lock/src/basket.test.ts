@@ -56,8 +56,8 @@ describe('baskets', () => {
     await sell(await acquired(lock, requestOf('eve', [THIRD_SEAT])));
     const first = await putBasket(lock, 'bob', [SEAT, OTHER_SEAT, THIRD_SEAT]);
     expect(first.refused).toEqual([
-      { seatId: SEAT, state: 'HELD', heldByYou: false },
-      { seatId: THIRD_SEAT, state: 'SOLD', heldByYou: false },
+      { seatId: SEAT, state: 'HELD' },
+      { seatId: THIRD_SEAT, state: 'SOLD' },
     ]);
     expect(await owners()).toEqual(['ann', 'bob', 'SOLD', 'FREE']);
     const second = await putBasket(lock, 'bob', [seatIds[3] ?? ''], first.token);
@@ -116,10 +116,10 @@ describe('baskets', () => {
 
   it('T8: only its buyer can pay for it, with its token', async () => {
     const { token } = await putBasket(lock, 'ann', [SEAT]);
-    const taken = (heldByYou: boolean) => ({ type: 'taken', seats: [{ seatId: SEAT, state: 'HELD', heldByYou }] });
-    expect(await lock.acquire(requestOf('bob', [SEAT]))).toEqual(taken(false));
+    const taken = { type: 'taken', seats: [{ seatId: SEAT, state: 'HELD' }] };
+    expect(await lock.acquire(requestOf('bob', [SEAT]))).toEqual(taken);
     expect(await lock.acquire({ ...requestOf('bob', [SEAT]), basketToken: token })).toEqual({ type: 'basket-gone' });
-    expect(await lock.acquire(requestOf('ann', [SEAT]))).toEqual(taken(true));
+    expect(await lock.acquire(requestOf('ann', [SEAT]))).toEqual(taken);
     expect((await lock.acquire({ ...requestOf('ann', [SEAT]), basketToken: token })).type).toBe('acquired');
   });
 

@@ -187,11 +187,11 @@ describe.each(topologies)('idempotency key (%s)', (topology) => {
     expect(await fixture.lock.withdraw(first)).toBe(false);
   });
 
-  it('reports which of the taken seats the same buyer already holds', async () => {
+  it('refuses a seat that the same buyer holds in an order with other seats', async () => {
     await acquired(fixture.lock, requestOf('ann', [SEAT, OTHER_SEAT], 'key-1'));
     expect(await fixture.lock.acquire(requestOf('ann', [SEAT, THIRD_SEAT], 'key-2'))).toEqual({
       type: 'taken',
-      seats: [{ seatId: SEAT, state: 'HELD', heldByYou: true }],
+      seats: [{ seatId: SEAT, state: 'HELD' }],
     });
   });
 });

@@ -53,8 +53,6 @@ export interface Attempt {
 export interface TakenSeat {
   readonly seatId: string;
   readonly state: 'HELD' | 'SOLD';
-  /** True if the same buyer holds the seat in an order with different seats. */
-  readonly heldByYou: boolean;
 }
 
 /** The holder would have too many seats. Nothing was locked, but a basket may have lost the seats that were not requested. */

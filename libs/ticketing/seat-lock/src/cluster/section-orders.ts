@@ -93,7 +93,7 @@ export class SectionOrders {
       parts.push(part);
       // This request has joined another order before, and an earlier section has lost its data since.
       if (role === 'later' && part.attempt.orderId !== orderId) {
-        return { type: 'taken', seats: seatIds.map((seatId) => ({ seatId, state: 'HELD', heldByYou: true })) };
+        return { type: 'taken', seats: seatIds.map((seatId) => ({ seatId, state: 'HELD' })) };
       }
     }
     return null;

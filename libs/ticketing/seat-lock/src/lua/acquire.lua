@@ -13,7 +13,7 @@
 --   { 'declined', reason }         the payment of the same request was declined earlier
 --   { 'in-flight', milliseconds }  another request is processing it
 --   { 'mismatch' }                 the idempotency key belongs to another request
---   { 'taken', label, 'H' | 'S' | 'B' | 'Y' (held by this buyer in another order or a basket), ... }
+--   { 'taken', label, 'H' | 'S' | 'B', ... }
 --   { 'over-limit', index }        this holder would have too many seats
 --   { 'basket-gone' }              none of the seats is in this basket
 --   { 'not-loaded' }               the seats of the event are not loaded
@@ -145,9 +145,8 @@ for i = 1, #labels do
   if value then
     ours = ours + (value[3] == order and 1 or 0)
     sold_to_us = sold_to_us + (value[3] == order and value[1] == 'S' and 1 or 0)
-    local mine = value[1] ~= 'S' and value[4] == session
     taken[#taken + 1] = labels[i]
-    taken[#taken + 1] = mine and 'Y' or value[1]
+    taken[#taken + 1] = value[1]
     held_epochs[i] = value[2]
     same_hold = same_hold and value[1] == 'H' and value[3] == first[3]
   else
