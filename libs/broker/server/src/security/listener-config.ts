@@ -129,7 +129,10 @@ export class ListenerConfig {
       return readTextFile(path);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      throw this.invalid(name, error.code === 'FILE_NOT_TEXT' ? `is not a PEM file; ${PEM_HINT}` : error.message);
+      throw this.invalid(
+        name,
+        error.code === 'FILE_NOT_TEXT' ? `is not a PEM file in UTF-8; ${PEM_HINT}` : error.message,
+      );
     }
   }
 }

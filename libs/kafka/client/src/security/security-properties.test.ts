@@ -47,6 +47,14 @@ describe('security properties', () => {
     expect([found, sasl]).toEqual([Object.entries(expected).map(([name, content]) => [name, pem(content)]), undefined]);
   });
 
+  it('name the encoding of a PEM file as the cause of its refusal', () => {
+    using folder = mkdtempDisposableSync(path.join(os.tmpdir(), 'seatlog-pem-'));
+    const file = path.join(folder.path, 'ca.pem');
+    writeFileSync(file, `\ufeff${pem('AAAA')}`, 'utf16le');
+    const properties = { 'security.protocol': 'SSL', 'ssl.ca.location': file };
+    expect(() => securityFromProperties(properties)).toThrow('ssl.ca.location is not a PEM file in UTF-8');
+  });
+
   it.each([
     [undefined, true],
     ['https', true],

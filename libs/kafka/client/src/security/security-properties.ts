@@ -120,7 +120,7 @@ class SecurityProperties {
     try {
       return content === undefined ? undefined : Buffer.from(this.#normalized(name, decodeText(content, name)));
     } catch (error) {
-      throw error instanceof InputError ? this.#invalid(name, 'is not a PEM file', PEM_HINT) : error;
+      throw error instanceof InputError ? this.#invalid(name, 'is not a PEM file in UTF-8', PEM_HINT) : error;
     }
   }
 
