@@ -27,6 +27,17 @@ const SLOW = {
   figures: 'followers --small --runs 1',
 };
 
+/** The keys that the changelog names. */
+const COMPARISON = {
+  title: expect.any(String),
+  rows: expect.arrayContaining([
+    expect.objectContaining({ rateOfFirst: expect.any(Number), cpuMicrosPerUnit: expect.any(Number) }),
+  ]),
+};
+const DOCUMENTED: Record<string, object> = {
+  codec: { results: expect.arrayContaining([expect.objectContaining(COMPARISON)]) },
+};
+
 const NEED_KAFKA = ['kafka', 'scale-out'];
 /** The CPU time, with that of its servers, after which a slow benchmark is interrupted. Loading takes a second at most. */
 const STARTED_CPU_MS = 4000;
@@ -47,7 +58,7 @@ for (const [name, args] of Object.entries(isLongRun ? { ...BRIEF, ...SLOW } : BR
     const run = start(name, args);
     expect((await run.exited).code, run.output).toBe(0);
     const report = run.output.split('\n').findLast((line) => line.startsWith('{'));
-    expect(JSON.parse(report ?? '{}'), run.output).toMatchObject({ benchmark: name });
+    expect(JSON.parse(report ?? '{}'), run.output).toMatchObject({ benchmark: name, ...DOCUMENTED[name] });
   });
 }
 

@@ -92,6 +92,7 @@ describe('the smoke sale on brokers with TLS, SCRAM and ACLs', () => {
   it('F20: survives the loss of a partition leader during the sale', () => {
     expect(summary.killed?.process).toMatch(/^broker-[123]$/);
     expect(`broker-${summary.killed?.nextLeader}`).not.toBe(summary.killed?.process);
+    expect(summary.killed).toMatchObject({ electionMs: expect.any(Number), fullIsrAfterMs: expect.any(Number) });
     expect(output).toContain('all replicas are in sync again');
   });
 

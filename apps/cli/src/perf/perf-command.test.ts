@@ -21,7 +21,7 @@ it('perf produce counts records that acks=0 loses', async () => {
   const { cluster, run } = await withBroker();
   cluster.onRequest('produce', { dropConnection: 'before' });
   const { code, stdout } = await run('perf produce seats --num-records 3 --acks 0 --format json');
-  expect(JSON.parse(stdout)).toMatchObject({ lost: 3 });
+  expect(JSON.parse(stdout)).toMatchObject({ lost: 3, notCommitted: 0 });
   expect(code).toBe(1);
 });
 
