@@ -25,6 +25,7 @@ export function EventsPage() {
   const isOnlyOne = first !== undefined && others.length === 0;
   // A shop that sells anything real is no demo.
   const isDemo = first !== undefined && [first, ...others].every(({ test }) => test);
+  const onSale = events?.find((event) => closedSaleOf(event, loadedAt) === null);
   const { consoleUrl = null } = settings.value ?? {};
   useTitle('');
   useEffect(() => {
@@ -35,7 +36,7 @@ export function EventsPage() {
     <>
       <TopBar />
       <main class={styles['events']}>
-        {isDemo && consoleUrl !== null && <DemoIntro event={first} consoleUrl={consoleUrl} />}
+        {isDemo && consoleUrl !== null && <DemoIntro event={onSale ?? first} consoleUrl={consoleUrl} />}
         <h1>{texts.events}</h1>
         {events === null && failure !== null && <p role="status">{texts.eventsUnavailable}</p>}
         {events !== null && first === undefined && <p>{texts.noEvents}</p>}
