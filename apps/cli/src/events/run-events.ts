@@ -24,7 +24,7 @@ import {
 } from '@seatlog/event-files';
 import { applyEventDefinitions, type ApplyProgress, summarizeEvent } from '@seatlog/provisioning';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
-import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
+import { formatVenueTime, performanceName, saleStateAt } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
 import type { Context } from '../context.ts';
 import { counted } from '../counted.ts';
@@ -246,9 +246,9 @@ function toListed(
 }
 
 function stateOf(event: Omit<CatalogueEvent, 'sections'>, now: Date): ListedEvent['state'] {
-  if (event.cancelledAt) return 'cancelled';
-  if (now < event.saleEndsAt) return event.saleStartsAt !== null && now < event.saleStartsAt ? 'announced' : 'on sale';
-  return now < endOf(event) ? 'sale ended' : 'over';
+  const ended = now < endOf(event) ? 'sale ended' : 'over';
+  const names = { 'not-started': 'announced', open: 'on sale', ended, cancelled: 'cancelled' } as const;
+  return names[saleStateAt(event, now.getTime())];
 }
 
 function writeNewFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): void {
