@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { confirmation } from './shop-page.ts';
+import { textFaults } from './text-faults.ts';
 
 const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true };
 
@@ -51,6 +52,13 @@ describe('a phone', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Pay €190' }).tap();
     await confirmation(page).waitFor();
     await expect.poll(() => problemsOf(page)).toEqual(none);
+    await page.getByRole('button', { name: 'Cancel and get a refund' }).tap();
+    await page.getByRole('button', { name: 'Cancel and refund €190' }).tap();
+    await page.getByText('the seats are free again').waitFor();
+    const faults = await textFaults(page.getByRole('list').filter({ hasText: 'Seats free' }));
+    // The labels of the chart stand beside the scale, in its margin.
+    expect(faults.filter((fault) => !fault.endsWith('leaves its div'))).toEqual([]);
+    expect((await page.locator('h1:focus').boundingBox())?.y).toBeGreaterThanOrEqual(0);
   });
 
   it('W15: moves no button when the basket gets its first place, and calls a blocked row not for sale', async () => {

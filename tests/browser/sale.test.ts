@@ -187,15 +187,16 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     },
   );
 
-  it('E1: names and removes a seat of the basket that is blocked, and follows a move on the ticket', {
+  it('E1, E7: drops a blocked seat from the basket, numbers standing places, and shows a move on the ticket', {
     tags: 'long',
   }, async () => {
     const apply = (changes: object) => {
       const sections = [{ name: 'A', rows: 1, seats: 4, price: 0 }];
+      const standing = [{ name: 'Floor', capacity: 2, price: 0 }];
       const event = { id: 'edited', name: 'Edited', timeZone: 'UTC', startsAt: '2999-01-01 20:00', currency: 'EUR' };
       const file = {
         name: 'event.yaml',
-        bytes: Buffer.from(JSON.stringify({ ...event, sections, test: true, ...changes })),
+        bytes: Buffer.from(JSON.stringify({ ...event, sections, standing, test: true, ...changes })),
       };
       return putEventsOnSale(stack.endpoints.databaseUrl, [parseEvent(file, () => file)]);
     };
@@ -205,7 +206,15 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await chooseSeats(page, 'A-1-1', 'A-1-2');
     await apply({ blocked: ['A/1/2'] });
     await page.getByText('removed from your basket: A · row 1 · seat 2').first().waitFor();
+    await page.getByRole('button', { name: 'One place more in Floor' }).dblclick();
+    await page.getByText('Floor · standing').nth(1).waitFor();
     await page.getByRole('button', { name: 'Book for free' }).click();
+    await page.getByRole('button', { name: 'Return single seats' }).click();
+    for (const place of ['Floor, standing place 1', 'Floor, standing place 2']) {
+      await page.getByRole('checkbox', { name: place }).waitFor();
+      await page.getByLabel(`QR code for ${place}`).waitFor();
+    }
+    await page.getByRole('button', { name: 'Keep them' }).click();
     await page.getByRole('button', { name: 'Cancel the order' }).click();
     expect(await page.getByRole('dialog').innerText()).not.toMatch(/€|refund/);
     await page.getByRole('button', { name: 'Keep them' }).click();
