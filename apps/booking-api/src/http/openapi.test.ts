@@ -44,6 +44,7 @@ describe('OpenAPI documentation', () => {
       'get /reservations',
       'get /reservations/{token}',
       'get /reservations/{token}/tickets',
+      'get /reservations/{token}/timeline',
       'get /waiting-room/{id}',
       'post /door/events/{id}/scans',
       'post /events/{id}/basket/best',

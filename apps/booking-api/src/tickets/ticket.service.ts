@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { BookingProblem, describeDetails, lockedAt, type PlacedOrder, type TokenSecrets } from '@seatlog/booking';
 import { ContactRepository, type TicketOrder, TicketRepository } from '@seatlog/booking-database';
-import type { OrderTickets } from '@seatlog/contracts';
+import type { OrderTickets, OrderTimeline } from '@seatlog/contracts';
 import { isSimulatedPayment } from '@seatlog/payments';
 import { withTimeout } from '@seatlog/runtime';
 import { PendingContacts } from '@seatlog/seat-lock';
@@ -20,7 +20,7 @@ export class TicketService {
   readonly #contacts: OrderReads<{ readonly orderId: string; readonly name: string | null }>;
 
   constructor(
-    tickets: TicketRepository,
+    private readonly tickets: TicketRepository,
     contacts: ContactRepository,
     pendingContacts: PendingContacts,
     gates: Gates,
@@ -37,8 +37,7 @@ export class TicketService {
   /** Throws `STATUS_UNAVAILABLE` unless the database responds and has the order. */
   async ofOrder(placed: PlacedOrder, options?: ReadOptions): Promise<OrderTickets> {
     const earlyName = this.#earlyName(placed, options);
-    const order = await this.#orders.read(placed.orderId, options).catch(unavailable);
-    if (order === null) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
+    const order = await this.#read(placed, options);
     const details = describeDetails(order);
     return {
       ...describeEvent(order),
@@ -48,6 +47,17 @@ export class TicketService {
       simulated: isSimulatedPayment(order.paymentReference),
       tickets: order.tickets.map((ticket) => toTicket(ticket, this.configuration.TOKEN_SECRET)),
     };
+  }
+
+  async timelineOf(placed: PlacedOrder): Promise<OrderTimeline> {
+    const order = await this.#read(placed);
+    return { timeline: await this.tickets.readTimeline(order).catch(unavailable) };
+  }
+
+  async #read({ orderId }: PlacedOrder, options?: ReadOptions): Promise<TicketOrder> {
+    const order = await this.#orders.read(orderId, options).catch(unavailable);
+    if (order === null) throw new BookingProblem('STATUS_UNAVAILABLE', 'The order is not recorded yet');
+    return order;
   }
 
   /** A name reaches the database after its order, and during a crowd minutes later. */

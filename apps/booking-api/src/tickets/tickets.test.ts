@@ -52,6 +52,14 @@ it('E8: keeps the name and the address of an order out of the log, the token and
   expect(refused.body).toMatchObject({ code: 'VALIDATION', issues: [{ field: 'email' }] });
 });
 
+it('gives the timeline of an order only to the holder of its token', async () => {
+  const token = signStatusToken((await buy()).order, TOKEN_SECRET);
+  expect((await get(api.app, `/reservations/${token}/timeline`)).body).toMatchObject({
+    timeline: [{ type: 'authorized' }, { type: 'accepted', seats: [{ offset: 0 }] }, { type: 'confirmed' }],
+  });
+  expect((await get(api.app, `/reservations/x${token}/timeline`)).status).toBe(404);
+});
+
 it('adds the tickets to the status on request, with a name that is only in Redis, until that name is erased', async () => {
   const order = orderOf('ben', Date.now() * 1000, nextSeat++);
   const url = `/reservations/${signStatusToken(order, TOKEN_SECRET)}`;

@@ -65,7 +65,7 @@ it('E23: exports orders and totals that agree, keeps the box office apart, and k
   await database.updateTable('events').set({ time_zone: 'Asia/Tokyo' }).execute();
   await database
     .updateTable('orders')
-    .set({ created_at: new Date(NOW) as never })
+    .set({ created_at: new Date(NOW + 30_000) as never })
     .where('id', '=', online.orderId)
     .execute();
   await database

@@ -94,7 +94,8 @@ export class OrdersController {
     const payments = paymentsOf(order, await this.payments.readPaymentsOfOrder(orderId));
     const undoneAdmissions = await this.tickets.readUndoneAdmissions(orderId);
     const mails = await this.mails.ofOrder(orderId);
-    return { ...toOperatorOrder(order), details: describeDetails(order), mails, payments, undoneAdmissions };
+    const timeline = await this.tickets.readTimeline(order);
+    return { ...toOperatorOrder(order), details: describeDetails(order), timeline, mails, payments, undoneAdmissions };
   }
 
   /** Idempotent. Neither the refund deadline nor an admission at the door binds an operator. */

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { paymentsOf } from './payment-history.ts';
 
 const seats = [{ seatId: 'a', epoch: 1, amount: 5000 }];
-const order = { paymentReference: 'pi_1', createdAt: new Date(1), seats };
+const order = { paymentReference: 'pi_1', acceptedAt: new Date(1), seats };
 const fields = { orderId: '00000000-0000-4000-8000-000000000000', eventId: 'gala', amount: 5000, currency: 'EUR' };
 const captured = { ...fields, reference: 'pi_1', status: 'CAPTURED', captureFailure: null, refunds: [] } as const;
 
@@ -26,7 +26,11 @@ it('shows each step of a payment, and no money twice', () => {
     ['refund-covered', 1000, null],
     ['repaid', 4000, 'cash'],
   ]);
-  expect(duplicate).toMatchObject({ isDuplicate: true, history: [{ type: 'authorized' }, { type: 'released' }] });
+  expect(payment?.history[0]?.at).toBe(order.acceptedAt.toISOString());
+  expect(duplicate).toMatchObject({
+    isDuplicate: true,
+    history: [{ type: 'authorized', at: null }, { type: 'released' }],
+  });
 });
 
 it('shows the reference before fulfilment has recorded the payment', () => {

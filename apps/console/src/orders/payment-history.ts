@@ -4,7 +4,7 @@ import type { StoredPayment, TicketOrder } from '@seatlog/booking-database';
 import type { OrderPayment, PaymentStep } from '@seatlog/contracts';
 
 type Step = Omit<PaymentStep, 'at'> & { readonly at: number };
-type PaidOrder = Pick<TicketOrder, 'paymentReference' | 'createdAt' | 'seats'>;
+type PaidOrder = Pick<TicketOrder, 'paymentReference' | 'acceptedAt' | 'seats'>;
 
 const REFUND_STEPS = {
   REQUESTED: 'refund-due',
@@ -15,27 +15,26 @@ const REFUND_STEPS = {
 } as const;
 
 export function paymentsOf(order: PaidOrder, stored: readonly StoredPayment[]): OrderPayment[] {
-  const { paymentReference, createdAt, seats } = order;
+  const { paymentReference, acceptedAt, seats } = order;
   const total = authorizedAmount(paymentReference, seats);
   if (total === 0) return [];
   // The fulfilment service records a payment a moment after its order.
   const references = new Set([paymentReference ?? [], stored.map(({ reference }) => reference)].flat());
   return Array.from(references, (reference) => {
     const payment = stored.find((each) => each.reference === reference);
-    const authorized: Step = {
+    const isDuplicate = paymentReference !== null && reference !== paymentReference;
+    const authorized: PaymentStep = {
       type: 'authorized',
-      at: createdAt.getTime(),
+      at: isDuplicate ? null : acceptedAt.toISOString(),
       amount: payment?.amount ?? total,
       detail: null,
     };
+    const later = payment === undefined ? [] : stepsOf(payment);
     return {
       reference,
-      isDuplicate: paymentReference !== null && reference !== paymentReference,
+      isDuplicate,
       hasFailedRefund: payment?.refunds.some(({ status }) => status === 'FAILED') ?? false,
-      history: [authorized, ...(payment === undefined ? [] : stepsOf(payment))].map((step) => ({
-        ...step,
-        at: new Date(step.at).toISOString(),
-      })),
+      history: [authorized, ...later.map((step) => ({ ...step, at: new Date(step.at).toISOString() }))],
     };
   });
 }

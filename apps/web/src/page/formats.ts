@@ -69,6 +69,9 @@ const dateTimeFormat = timeFormat({ dateStyle: 'medium', timeStyle: 'short' });
 /** `18 May 2030, 14:02`, in the visitor's time zone. */
 export const formatDateTime = (time: string): string => dateTimeFormat(Date.parse(time));
 
+/** `18 May 2030, 14:02:11`, in the visitor's time zone. */
+export const formatSecond = timeFormat({ dateStyle: 'medium', timeStyle: 'medium' });
+
 /** `12 ms`, `3.4 s`, `48 s`, `20 min`, `3 h` */
 export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`;

@@ -96,7 +96,7 @@ export {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
-export { applyReservationEvents } from './orders/apply-reservation-events.ts';
+export { type AppliedEvents, applyReservationEvents } from './orders/apply-reservation-events.ts';
 export { orderColumns } from './orders/ledger-rows.ts';
 export { lockLedger } from './orders/lock-ledger.ts';
 export { OrderRepository } from './orders/order-repository.ts';
@@ -131,4 +131,5 @@ export {
   type StoredMail,
 } from './tickets/mail-repository.ts';
 export { refundMailsBetween } from './tickets/refund-mails.ts';
-export { type StoredTicket, type TicketOrder, TicketRepository } from './tickets/ticket-repository.ts';
+export type { StoredTicket, TicketOrder } from './tickets/ticket-order.ts';
+export { TicketRepository } from './tickets/ticket-repository.ts';

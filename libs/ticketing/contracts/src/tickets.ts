@@ -35,6 +35,39 @@ export const orderTicketsSchema = z
   })
   .meta({ id: 'OrderTickets' });
 
+const timelineStepSchema = z.object({
+  type: z.enum([
+    'placed',
+    'authorized',
+    'accepted',
+    'confirmed',
+    'rejected',
+    'captured',
+    'released',
+    'mailed',
+    'returned',
+    'cancelled',
+    'refunded',
+    'admitted',
+    'admission-undone',
+  ]),
+  at: z.iso.datetime(),
+  seats: z
+    .array(z.object({ place: z.string(), partition: z.int().optional(), offset: z.int().optional() }))
+    .optional()
+    .meta({ description: 'The seats of this step. Those of `accepted` have the position of their record in the log' }),
+  mail: z.enum(['confirmation', 'links', 'moved', 'cancellation', 'refund', 'refund-failed']).optional(),
+});
+
+/** `GET /reservations/:token/timeline` */
+export const orderTimelineSchema = z
+  .object({
+    timeline: z.array(timelineStepSchema).meta({ description: 'Oldest first. A step without a known time is omitted' }),
+  })
+  .meta({ id: 'OrderTimeline' });
+export type TimelineStep = z.infer<typeof timelineStepSchema>;
+export type OrderTimeline = z.infer<typeof orderTimelineSchema>;
+
 /** `POST /door/events/:id/scans` */
 export const scanRequestSchema = z
   .object({
@@ -140,6 +173,7 @@ export interface OperatorOrder {
   readonly status: 'PENDING' | 'CONFIRMED' | 'REJECTED' | 'CANCELLED';
   /** Null if a buyer has placed the order. */
   readonly issuedAs: IssueKind | null;
+  /** When it was placed. */
   readonly createdAt: string;
   readonly currency: string;
   readonly tickets: readonly (Omit<Ticket, 'code'> & {
@@ -151,7 +185,7 @@ export interface OperatorOrder {
 
 export interface MailSummary {
   readonly mailId: number;
-  readonly kind: 'confirmation' | 'links' | 'moved' | 'cancellation' | 'refund' | 'refund-failed';
+  readonly kind: NonNullable<TimelineStep['mail']>;
   /** `KEPT` is in the built-in mailbox. `SKIPPED` was outdated, or another mail has said the same. */
   readonly status: 'DUE' | 'SENT' | 'KEPT' | 'SKIPPED' | 'FAILED';
   readonly createdAt: string;
@@ -160,7 +194,8 @@ export interface MailSummary {
 }
 
 export interface PaymentStep {
-  readonly at: string;
+  /** Null for the authorization of a duplicate, whose time is not stored. */
+  readonly at: string | null;
   readonly type:
     | 'authorized'
     | 'captured'
@@ -210,7 +245,7 @@ export interface UndoneAdmission {
 }
 
 /** `GET /api/orders/:id` */
-export interface OperatorOrderDetails extends OperatorOrder {
+export interface OperatorOrderDetails extends OperatorOrder, OrderTimeline {
   /** A line for each of the shop's own fields that the buyer has filled in. */
   readonly details?: readonly string[];
   readonly mails: readonly MailSummary[];

@@ -3,7 +3,9 @@ import { useState } from 'preact/hooks';
 import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { TicketLink } from '../box-office/issued-order.tsx';
+import { bytesPath, ORDERS } from '../cluster/paths.ts';
 import { formatDateTime } from '../../page/formats.ts';
+import { Timeline } from '../../page/timeline.tsx';
 import { usePolled } from '../../page/use-polled.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import { OrderPayments } from './order-payments.tsx';
@@ -67,6 +69,13 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
       </Scrolls>
       {order.status === 'CONFIRMED' && <Cancellation order={order} onChange={refresh} />}
       {order.status === 'CONFIRMED' && <Link orderId={order.orderId} />}
+      <section class={`ruled ${styles['timeline']}`}>
+        <h2>Timeline</h2>
+        <Timeline
+          steps={order.timeline}
+          recordPath={(partition, offset) => bytesPath({ topic: ORDERS, partition }, offset)}
+        />
+      </section>
       <OrderPayments order={order} onChange={refresh} />
       <Mails order={order} onChange={refresh} />
       {(order.name ?? order.email) !== null && (

@@ -1,5 +1,5 @@
 import type { OperatorOrderDetails, PaymentStep } from '@seatlog/contracts';
-import { formatDateTime, formatMoney } from '../../page/formats.ts';
+import { formatMoney, formatSecond } from '../../page/formats.ts';
 import { RefundActions } from '../back-office/refund-actions.tsx';
 import styles from './orders.module.css';
 
@@ -41,8 +41,8 @@ export function OrderPayments({
           <ol>
             {history.map(({ at, type, amount, detail }, index) => (
               <li key={index}>
-                <time class="quiet" dateTime={at}>
-                  {formatDateTime(at)}
+                <time class="quiet" dateTime={at ?? undefined}>
+                  {at !== null && formatSecond(Date.parse(at))}
                 </time>
                 <span>
                   {STEPS[type]}

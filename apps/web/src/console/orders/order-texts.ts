@@ -1,18 +1,11 @@
 import type { MailSummary, OperatorOrder } from '@seatlog/contracts';
 import { formatDateTime, formatMoney } from '../../page/formats.ts';
+import { MAIL_KINDS } from '../../page/timeline.tsx';
 
 type Tickets = OperatorOrder['tickets'];
 
 const STATUSES = { PENDING: 'Pending', CONFIRMED: 'Confirmed', REJECTED: 'Rejected', CANCELLED: 'Cancelled' } as const;
 const CHANNELS = { online: 'Online', guest: 'Guest', 'box-office': 'Box office' } as const;
-const MAIL_KINDS = {
-  confirmation: 'Tickets',
-  links: 'Links to the tickets',
-  moved: 'Notice of a new date or venue',
-  cancellation: 'Cancellation notice',
-  refund: 'Refund notice',
-  'refund-failed': 'Notice of a failed refund',
-} as const;
 const MAIL_STATUSES = {
   DUE: 'waiting to be sent',
   SENT: 'accepted by the mail server',

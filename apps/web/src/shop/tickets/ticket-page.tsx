@@ -13,6 +13,7 @@ import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
 import { lacksTickets, Order } from './order.ts';
+import { OrderHistory } from './order-history.tsx';
 import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
 import { TicketCodes } from './ticket-codes.tsx';
@@ -155,6 +156,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
           {!hasEnded && cancellation}
         </JourneySection>
       )}
+      {status !== 'PENDING' && <OrderHistory token={token} />}
     </>
   );
 }

@@ -1,6 +1,13 @@
-import { describeTicketPlace, type SeatFlag, type Venue } from '@seatlog/seating-plans';
-import { type Contact, sortForm, type StoredOrder, surnameOf } from '@seatlog/booking';
-import type { ChannelTotals, DoorCounts, DoorListOrder, OrderFigures, UndoneAdmission } from '@seatlog/contracts';
+import { describeTicketPlace, type Venue } from '@seatlog/seating-plans';
+import { sortForm, surnameOf } from '@seatlog/booking';
+import type {
+  ChannelTotals,
+  DoorCounts,
+  DoorListOrder,
+  OrderFigures,
+  TimelineStep,
+  UndoneAdmission,
+} from '@seatlog/contracts';
 import { sql } from 'kysely';
 import { type CatalogueEvent, findSeats, readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
@@ -10,36 +17,8 @@ import { hasOpenDispute } from '../payments/payments.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
 import { findOrderIds, type OrderSearch } from './find-orders.ts';
 import { countAdmissions, readOrderFigures, readTotals } from './order-figures.ts';
-
-export interface StoredTicket {
-  readonly reservationId: string;
-  readonly seatId: string;
-  /** Such as `Stalls, row A, seat 12a`. */
-  readonly place: string;
-  readonly flags?: readonly SeatFlag[] | undefined;
-  readonly amount: number;
-  readonly state: 'pending' | 'valid' | 'admitted' | 'cancelled';
-  readonly reason: string | null;
-  readonly admittedAt: Date | null;
-  readonly gate: string;
-  /** It is valid, but the door refuses it while its payment is disputed. */
-  readonly disputed?: boolean;
-}
-
-export interface TicketOrder extends OrderRow {
-  /** null if the event has been deleted. */
-  readonly event: CatalogueEvent | null;
-  /** Name and address in one line. */
-  readonly venue: string | null;
-  /** The recorded seats. */
-  readonly tickets: readonly StoredTicket[];
-}
-
-interface OrderRow extends StoredOrder, Contact {
-  readonly createdAt: Date;
-  /** Of its payment. */
-  readonly dispute?: 'open' | 'lost' | null;
-}
+import { placedAtOf, readTimeline } from './order-timeline.ts';
+import type { OrderRow, StoredTicket, TicketOrder } from './ticket-order.ts';
 
 interface TicketRow extends Omit<StoredTicket, 'place' | 'state'> {
   readonly orderId: string;
@@ -59,7 +38,9 @@ export class TicketRepository {
   /** Returns the orders in the order of the ids. Unknown ids are omitted. */
   async readOrders(orderIds: readonly string[]): Promise<TicketOrder[]> {
     const { rows: orders } = await sql<OrderRow>`
-      SELECT ${orderFields}, o.created_at AS "createdAt", c.name, c.email, (
+      SELECT ${orderFields}, o.settled_at AS "settledAt", c.name, c.email, (
+        SELECT coalesce(min(occurred_at), o.created_at) FROM (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r
+      ) AS "acceptedAt", (
         SELECT CASE WHEN disputes @> '[{"status": "lost"}]' THEN 'lost' WHEN ${hasOpenDispute} THEN 'open' END
         FROM payments WHERE reference = o.payment_reference AND order_id = o.id
       ) AS dispute
@@ -72,6 +53,7 @@ export class TicketRepository {
     const byOrder = Map.groupBy(rows, ({ orderId }) => orderId);
     return orders.map((order) => ({
       ...order,
+      createdAt: placedAtOf(order, order.acceptedAt) ?? order.acceptedAt,
       event: events.get(order.eventId) ?? null,
       venue: describeVenue(events.get(order.eventId)?.venue ?? null),
       tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
@@ -90,7 +72,8 @@ export class TicketRepository {
       .selectFrom('reservations as r')
       .leftJoin('admissions as a', 'a.reservation_id', 'r.id')
       .select(['r.order_id as orderId', 'r.id as reservationId', 'r.seat_id as seatId', 'r.price as amount'])
-      .select(['r.status', 'r.reason', 'r.admitted_at as admittedAt'])
+      .select(['r.status', 'r.reason', 'r.admitted_at as admittedAt', 'r.ended_at as endedAt'])
+      .select(['r.source_partition as partition', 'r.source_offset as offset'])
       .select(({ fn }) => fn.coalesce('a.gate', sql.lit('')).as('gate'))
       .where('r.order_id', '=', anyOf(orderIds))
       .orderBy(({ fn }) => fn('length', ['r.seat_id']))
@@ -107,6 +90,10 @@ export class TicketRepository {
     const events = new Map<string, CatalogueEvent | null>();
     for (const id of new Set(orders.map(({ eventId }) => eventId))) events.set(id, await readEvent(this.#database, id));
     return events;
+  }
+
+  readTimeline(order: TicketOrder): Promise<TimelineStep[]> {
+    return readTimeline(this.#database, order);
   }
 
   /** Returns the latest matching orders. */

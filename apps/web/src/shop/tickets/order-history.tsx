@@ -1,0 +1,24 @@
+import type { OrderTimeline } from '@seatlog/contracts';
+import { useState } from 'preact/hooks';
+import { Timeline } from '../../page/timeline.tsx';
+import { usePolled } from '../../page/use-polled.ts';
+import styles from './tickets-page.module.css';
+import { ticketTexts as texts } from './tickets-texts.ts';
+
+const POLL_MS = 10_000;
+
+/** The timeline of an order. It is loaded only while it is open, so a crowd's ticket pages cost no further request. */
+export function OrderHistory({ token }: { readonly token: string }) {
+  const [isOpen, setOpen] = useState(false);
+  const { value, failure } = usePolled<OrderTimeline>(isOpen ? `/reservations/${token}/timeline` : null, POLL_MS);
+  return (
+    <details class={styles['history']} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>{texts.history}</summary>
+      {value === null ? (
+        <p>{failure === null ? texts.loadingHistory : texts.noHistory}</p>
+      ) : (
+        <Timeline steps={value.timeline} />
+      )}
+    </details>
+  );
+}
