@@ -90,7 +90,7 @@ async function buy(api: BookingApi) {
 it('traces a sampled order from the request to the capture, and no other order', async () => {
   const [unsampled, api] = [Object.assign(connect(), { flags: '00' }), connect()];
   await buy(unsampled);
-  await buy(api);
+  const { orderId } = await buy(api);
   await expect
     .poll(() => api.tree())
     .toEqual(
@@ -100,6 +100,7 @@ it('traces a sampled order from the request to the capture, and no other order',
         'booking-api: POST /events/:id/reservations > authorize payment',
         'booking-api: POST /events/:id/reservations > send reservation-events',
         'reservation-worker: send reservation-events > process reservation-events',
+        'reservation-worker: send reservation-events > confirm order',
         'reservation-worker: process reservation-events > INSERT reservations',
         'reservation-worker: process reservation-events > COMMIT',
         'reservation-worker: process reservation-events > update seat locks',
@@ -116,6 +117,8 @@ it('traces a sampled order from the request to the capture, and no other order',
   ]) {
     expect(api.spans.map(attributesOf)).toContainEqual(expect.objectContaining(attributes));
   }
+  const ofWorker = api.spans.filter(({ service }) => service === 'reservation-worker');
+  expect(ofWorker.map(attributesOf)).toContainEqual({ 'seatlog.order.id': orderId });
   expect(unsampled.spans).toEqual([]);
   // The requests of `putOnSale` have no trace context.
   expect(spans.filter(({ parentSpanId }) => !parentSpanId)).toEqual([]);

@@ -4,6 +4,8 @@ import { KafkaConsumers } from '@seatlog/kafka-nest';
 import { addLabelledGauge, Counter, Histogram, LATENCY_BUCKETS, Registry } from '@seatlog/service';
 
 const BATCH_BUCKETS = [1, 5, 10, 25, 50, 100, 250, 500, 1000];
+/** An order takes milliseconds in a quiet shop, and minutes behind a backlog. */
+const CONFIRMATION_BUCKETS = [0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 15, 20, 30, 45, 60, 120, 300, 900];
 
 /** Their series start at 0, because Prometheus does not count the sample that creates a series as an increase. */
 const DECISIONS: Readonly<Record<Decision['type'], true>> = {
@@ -25,6 +27,7 @@ export class ReservationMetrics {
   readonly retries: Counter<'what'>;
   readonly applySeconds: Histogram;
   readonly applyEvents: Histogram;
+  readonly confirmationSeconds: Histogram;
 
   constructor(registry: Registry, consumers: KafkaConsumers) {
     const registers = [registry];
@@ -63,6 +66,12 @@ export class ReservationMetrics {
       name: 'seatlog_apply_events',
       help: 'Events per transaction',
       buckets: BATCH_BUCKETS,
+      registers,
+    });
+    this.confirmationSeconds = new Histogram({
+      name: 'seatlog_order_confirmation_seconds',
+      help: 'Time from the acceptance of an order to its confirmation',
+      buckets: CONFIRMATION_BUCKETS,
       registers,
     });
     const help = 'Records behind the high watermark, by assigned partition';

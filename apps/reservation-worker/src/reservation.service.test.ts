@@ -169,7 +169,7 @@ describe('reservation events', () => {
     expect(await app.get(Registry).metrics()).toMatch(
       /"reject"} 1\n.*late_rejections_total 1\n.*apply_seconds_count [1-3]\n.*apply_events_sum 3\n/s,
     );
-    expect(info.mock.calls).toMatchObject([[{ seatId: 'gala:A-1-3', offset: 2 }, 'event processed']]);
+    expect(info.mock.calls).toMatchObject([[{ seatId: 'gala:A-1-3', offset: 2 }, 'order rejected']]);
   });
 
   it.each([

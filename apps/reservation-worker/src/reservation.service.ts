@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { type Decision, type EventSource, type ReservationEvent, reservationEvents } from '@seatlog/booking';
-import type { ConsumedRecord, TopicPartition } from '@seatlog/kafka-client';
+import { reservationEvents } from '@seatlog/booking';
+import type { TopicPartition } from '@seatlog/kafka-client';
 import { KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
 import { databaseHandlerOptions, StoredPosition, type Transaction } from '@seatlog/recovery';
 import type { Logger } from '@seatlog/service';
 import { traceCall, traceContextOf } from '@seatlog/service/tracing';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from './configuration.ts';
+import { DecisionReporter, type ReservationRecord } from './decision-reporter.ts';
 import { GroupOffsetsService } from './group-offsets.service.ts';
 import { ParkedKeysService } from './parked-keys.service.ts';
 import { ReservationMetrics } from './reservation-metrics.ts';
@@ -15,13 +16,13 @@ import type { ReservationPosition } from './reservation-position.ts';
 import { SeatLockSyncService } from './seat-lock-sync.service.ts';
 import { SpeedReportService } from './speed-report.service.ts';
 
-type ReservationRecord = ConsumedRecord<typeof reservationEvents>;
-
 /** A poll of this many records suggests a backlog, as does a full one. */
 const LARGE_BATCH = 100;
 
 @Injectable()
 export class ReservationService {
+  readonly #reporter: DecisionReporter;
+
   constructor(
     @Inject(StoredPosition) private readonly position: ReservationPosition,
     private readonly parkedKeys: ParkedKeysService,
@@ -32,7 +33,9 @@ export class ReservationService {
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'BATCH_INTERVAL_MS' | 'BATCH_MAX_RECORDS' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
-  ) {}
+  ) {
+    this.#reporter = new DecisionReporter(metrics, logger);
+  }
 
   /**
    * Decodes a batch of records, and inserts their orders in one transaction, which also stores how far the database has read
@@ -61,17 +64,16 @@ export class ReservationService {
     }));
     const stopTimer = this.metrics.applySeconds.startTimer();
     const options = { now: Date.now(), keyType: this.configuration.PARTITION_KEY };
-    const { decisions, seatUpdates } = await transaction(({ orders }) =>
-      orders.applyReservationEvents(events, options),
-    );
+    const applied = await transaction(({ orders }) => orders.applyReservationEvents(events, options));
     stopTimer();
     this.metrics.applyEvents.observe(events.length);
+    // Before Redis is updated, because the retry after its failure finds only duplicates.
+    this.#reporter.report(records, applied, Date.now());
     // One span, because the scripts of all other orders of the poll would appear in each trace.
     await traceCall(
       () => ({ name: 'update seat locks' }),
-      () => this.seatLockSync.updateSeats(seatUpdates),
+      () => this.seatLockSync.updateSeats(applied.seatUpdates),
     );
-    for (const [index, { event, source }] of events.entries()) this.#report(event, source, decisions[index]);
   }
 
   /** A transaction and a commit of offsets cost as much as many events, so the next events are left to accumulate. */
@@ -103,15 +105,5 @@ export class ReservationService {
   @OnKafkaEvent('retry')
   countRetry(): void {
     this.metrics.retries.inc({ what: 'apply' });
-  }
-
-  #report(event: ReservationEvent, source: EventSource, decision: Decision | undefined): void {
-    if (decision === undefined) return;
-    this.metrics.decisions.inc({ kind: decision.type });
-    if (decision.type === 'reject') this.metrics.lateRejections.inc();
-    const isRoutine = decision.type === 'confirm' || decision.type === 'duplicate';
-    const { type, reservationId, orderId, seatId } = event;
-    const fields = { reservationId, orderId, seatId, type, decision, ...source };
-    this.logger[isRoutine ? 'debug' : 'info'](fields, 'event processed');
   }
 }

@@ -49,11 +49,12 @@ export class PaymentMetrics {
   }
 
   /** Counts what a step has changed, and logs what went wrong. */
-  report(before: Payment, { payment, error, attempts }: SettledPayment): void {
+  report(before: Payment, { payment, error, attempts }: SettledPayment, traceId?: string): void {
     const { orderId, reference, status, captureFailure } = payment;
     const count = (outcome: string, cause: string | null = null): void => {
       this.#outcomes.inc({ outcome });
-      if (cause !== null) this.logger.warn({ orderId, reference, outcome, cause, attempts }, 'payment is not settled');
+      if (cause !== null)
+        this.logger.warn({ orderId, traceId, reference, outcome, cause, attempts }, 'payment is not settled');
     };
     if (error !== null) count('unknown', error);
     if (status !== before.status) count(status.toLowerCase());

@@ -14,6 +14,7 @@ import { PaymentGateway, providerOf } from '@seatlog/payments';
 import { errorMessage } from '@seatlog/runtime';
 import { BackgroundLoop, isolateFailures, type Logger, Progress, toReason } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
+import { traceIdOf } from '@seatlog/service/tracing';
 import type { Configuration } from '../configuration.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
 import { PaymentTraces, tracedProvider } from './payment-traces.ts';
@@ -132,7 +133,11 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
 
   /** If even this fails, the claim expires. */
   async #postpone(claimed: ClaimedPayment, error: unknown): Promise<void> {
-    this.logger.error({ error, orderId: claimed.payment.orderId }, 'cannot process payment, retrying later');
+    const { orderId } = claimed.payment;
+    this.logger.error(
+      { error, orderId, traceId: traceIdOf(this.traces.of(orderId)) },
+      'cannot process payment, retrying later',
+    );
     await this.payments.postponePayment(claimed, toReason(errorMessage(error))).catch(() => {});
   }
 
@@ -204,6 +209,6 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
     if (failure === null && provider !== this.gateway) this.settledAt = performance.now();
     this.#outcomes.push(settled);
     this.wake();
-    this.metrics.report(before, settled);
+    this.metrics.report(before, settled, traceIdOf(trace));
   }
 }

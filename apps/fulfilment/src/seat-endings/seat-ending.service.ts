@@ -55,9 +55,9 @@ export class SeatEndingService {
     this.metrics.notices.inc(recorded.length);
     this.metrics.duplicates.inc(duplicates);
     const newRefundIds = new Set(recorded);
-    for (const { refundId, reservationId, userId, price, reason } of refunds) {
+    for (const { refundId, orderId, reservationId, userId, price, reason } of refunds) {
       if (!newRefundIds.delete(refundId)) continue;
-      this.logger.info({ refundId, reservationId, userId, price, reason }, 'refund notice recorded');
+      this.logger.info({ refundId, orderId, reservationId, userId, price, reason }, 'refund notice recorded');
     }
   }
 

@@ -4,5 +4,5 @@
  * statistics create no spans.
  */
 export { traceRedisScript, traceStatement } from './tracing/database-spans.ts';
-export { traceConsumer, traceContextOf, traceSend } from './tracing/messaging-spans.ts';
-export { traceCall, type TraceContext, traceStored } from './tracing/spans.ts';
+export { traceConsumer, traceContextOf, traceSend, traceUntilNow } from './tracing/messaging-spans.ts';
+export { traceCall, type TraceContext, traceIdOf, traceStored } from './tracing/spans.ts';

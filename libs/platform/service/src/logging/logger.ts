@@ -1,6 +1,6 @@
 /**
  * Writes one JSON line per event to stdout: level, time, service, msg and the fields of the call. Errors include code,
- * message, stack and cause. A call never throws.
+ * message, stack and cause. A line of a traced request has its `traceId`. A call never throws.
  */
 import { errorMessage } from '@seatlog/runtime';
 import { standardLog } from '@seatlog/runtime/log-output';
@@ -12,6 +12,7 @@ import {
   type LogFn,
   type Logger as PinoLogger,
 } from 'pino';
+import { requestTraceId } from '../tracing/spans.ts';
 
 export type Logger = PinoLogger;
 
@@ -36,6 +37,7 @@ export function createLogger(options: LoggerOptions): Logger {
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { error: stdSerializers.errWithCause, err: stdSerializers.errWithCause },
     redact: { paths: SECRET_FIELDS, censor: '[hidden]' },
+    mixin: () => ({ traceId: requestTraceId.getStore() }),
     hooks: { logMethod },
   };
   const formatWarning = (msg: string): string =>

@@ -1,7 +1,7 @@
 /** https://opentelemetry.io/docs/specs/semconv/http/http-spans/ */
 import { propagation, ROOT_CONTEXT, SpanKind } from '@opentelemetry/api';
 import type { onRequestHookHandler } from 'fastify';
-import { markFailed, startSpan, withSpans } from './spans.ts';
+import { markFailed, requestTraceId, startSpan, withSpans } from './spans.ts';
 
 const OPERATIONS_ROUTE = /^\/(health\/|metrics$)/;
 
@@ -26,5 +26,5 @@ export const traceRequest: onRequestHookHandler = (request, reply, done) => {
     else if (statusCode >= 500) markFailed(span, String(statusCode));
     span.end();
   });
-  withSpans([span], done);
+  requestTraceId.run(span.spanContext().traceId, () => withSpans([span], done));
 };

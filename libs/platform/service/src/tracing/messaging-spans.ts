@@ -1,6 +1,15 @@
 /** https://opentelemetry.io/docs/specs/semconv/messaging/kafka/ */
 import { type Attributes, propagation, ROOT_CONTEXT, type SpanContext, SpanKind, trace } from '@opentelemetry/api';
-import { activeSpans, contextOf, endAfter, startSpan, toTraceContext, type TraceContext, withSpans } from './spans.ts';
+import {
+  activeSpans,
+  contextOf,
+  endAfter,
+  type SpanDescription,
+  startSpan,
+  toTraceContext,
+  type TraceContext,
+  withSpans,
+} from './spans.ts';
 
 interface RecordPosition {
   readonly partition: number;
@@ -77,6 +86,12 @@ export function traceContextOf(record: TracedRecord): TraceContext | undefined {
   const traceId = senderOf(record)?.traceId;
   const span = spans.find((each) => each.spanContext().traceId === traceId);
   return span && toTraceContext(span);
+}
+
+/** Adds a span that ends at this moment to the trace of the record, if it has one. */
+export function traceUntilNow(record: TracedRecord, description: SpanDescription): void {
+  const sender = senderOf(record);
+  if (sender !== undefined) startSpan(description, trace.setSpanContext(ROOT_CONTEXT, sender)).end(new Date());
 }
 
 function senderOf({ headers }: TracedRecord): SpanContext | undefined {

@@ -23,6 +23,9 @@ export type TraceContext = Readonly<Record<string, string>>;
 /** Has no cost until the first sampled trace uses it. */
 const storage = new AsyncLocalStorage<readonly Span[]>({ defaultValue: [] });
 
+/** Only a request has one trace. A poll has records of several traces and of none, so its lines name their own. */
+export const requestTraceId = new AsyncLocalStorage<string | undefined>();
+
 export function activeSpans(): readonly Span[] {
   return storage.getStore() ?? [];
 }
@@ -43,6 +46,11 @@ export function toTraceContext(span: Span): TraceContext {
   const carrier = {};
   propagation.inject(contextOf(span), carrier);
   return carrier;
+}
+
+/** For log lines. A `traceparent` consists of a version, the id of the trace, the id of a span, and flags. */
+export function traceIdOf(context: TraceContext | undefined): string | undefined {
+  return context?.['traceparent']?.split('-')[1];
 }
 
 /** Ends the spans when `work` has settled. Error messages are not recorded, because they can contain personal data. */

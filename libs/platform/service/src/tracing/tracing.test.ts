@@ -4,6 +4,7 @@ import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@open
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../logging/logger.ts';
 import { traceRedisScript, traceStatement } from './database-spans.ts';
+import { traceRequest } from './http-spans.ts';
 import { traceConsumer, traceContextOf, traceSend } from './messaging-spans.ts';
 import { traceCall } from './spans.ts';
 import { startTracing } from './start-tracing.ts';
@@ -78,6 +79,16 @@ describe('the spans of a poll', () => {
     const headers = [traceparent('a'), null, traceparent('b')];
     const contexts = await consume(headers, async () => headers.map(record).map(traceContextOf));
     expect(contexts.map((context) => context?.['traceparent']?.slice(0, 4))).toEqual(['00-a', undefined, '00-b']);
+  });
+
+  it('give their id to the log lines of a request, but not to those of a poll, which has other orders too', async () => {
+    const ids: unknown[] = [];
+    const destination = { write: (line: string) => void ids.push(JSON.parse(line).traceId) };
+    const logger = createLogger({ service: 'test', destination });
+    const request = { url: '/', routeOptions: { url: '/' }, headers: { traceparent: traceparent('a') } };
+    traceRequest.call(null as never, request as never, { raw: { once: () => {} } } as never, () => logger.info('paid'));
+    await consume([traceparent('b'), null], async () => logger.info('stored'));
+    expect(ids).toEqual(['a'.repeat(32), undefined]);
   });
 
   it('omit the calls within a call', async () => {

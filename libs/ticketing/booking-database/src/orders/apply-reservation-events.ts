@@ -33,6 +33,8 @@ export interface AppliedEvents {
   readonly decisions: readonly Decision[];
   /** State of every seat of the affected orders, for the seat lock. */
   readonly seatUpdates: readonly SeatUpdate[];
+  /** The orders whose last seat was among the events. */
+  readonly confirmedOrderIds: readonly string[];
 }
 
 /**
@@ -48,7 +50,7 @@ export async function applyReservationEvents(
   options: ApplyOptions,
   readLocked: typeof lockLedger = lockLedger,
 ): Promise<AppliedEvents> {
-  if (events.length === 0) return { decisions: [], seatUpdates: [] };
+  if (events.length === 0) return { decisions: [], seatUpdates: [], confirmedOrderIds: [] };
   return inTransaction(database, async (transaction) => {
     const stored = await readLocked(
       transaction,
@@ -61,6 +63,6 @@ export async function applyReservationEvents(
     await writeLedger(transaction, ledger.changes(), options.keyType ?? 'seat', (orderId) =>
       traceContexts.get(orderId),
     );
-    return { decisions, seatUpdates: ledger.seatUpdates() };
+    return { decisions, seatUpdates: ledger.seatUpdates(), confirmedOrderIds: ledger.confirmedOrderIds() };
   });
 }

@@ -219,6 +219,11 @@ export class ReservationLedger {
     };
   }
 
+  /** The orders that the applied events have confirmed. Applying an event again confirms nothing. */
+  confirmedOrderIds(): string[] {
+    return [...this.#ordersToCapture];
+  }
+
   /**
    * Returns the state of every seat of the affected orders, even if nothing changed. Applying an event again therefore
    * repeats updates that did not reach the seat lock the first time.
