@@ -21,7 +21,7 @@ it('W23: the fields cover any batch without gaps or overlaps, and locate the key
       for (const { timestamp, key, value, headers } of records) builder.append(timestamp, key, value, headers);
       const batch = builder.build({ compression });
       const expected = decodeRecords(batch)[pick % records.length]!;
-      const stored = describeBatch(batch, expected.offset);
+      const stored = describeBatch(batch, expected.offset)!;
       const { fields, bytes: text } = stored.unpacked ?? stored;
       for (const part of [stored, stored.unpacked ?? stored]) {
         const starts = [...part.fields.map(({ from }) => from), Buffer.byteLength(part.bytes, 'base64')];

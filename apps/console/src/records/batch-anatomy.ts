@@ -15,15 +15,20 @@ import { preview } from './preview.ts';
 const MAX_UNPACKED_BYTES = 8 * 1024 * 1024;
 const MAX_HEADERS = 8;
 
-/** Describes the first record at or after `offset` in detail. Throws if the records are corrupt. */
-export function describeBatch(batch: Uint8Array, offset: number): Omit<StoredBatch, 'file'> {
+/** Describes the record at `offset` in detail. Returns null if the batch lacks it, and throws if the records are corrupt. */
+export function describeBatch(batch: Uint8Array, offset: number): Omit<StoredBatch, 'file'> | null {
   const cursor = new RecordCursor(batch, 0, MAX_UNPACKED_BYTES);
   const stored = new FieldReader(batch);
   const unpacked = batchCompression(batch) === Compression.none ? null : new FieldReader(cursor.bytes);
   readHeader(stored, batch);
-  readRecords(unpacked ?? stored, cursor, offset);
+  if (!readRecords(unpacked ?? stored, cursor, offset)) return null;
   stored.skipTo(batch.length, 'compressed records', 'value', `${cursor.bytes.length} bytes when unpacked`);
-  return { ...stored.result(), unpacked: unpacked?.result() ?? null, leaderEpoch: batchPartitionLeaderEpoch(batch) };
+  return {
+    ...stored.result(),
+    unpacked: unpacked?.result() ?? null,
+    leaderEpoch: batchPartitionLeaderEpoch(batch),
+    isMarker: batchIsControl(batch),
+  };
 }
 
 class FieldReader extends ByteReader {
@@ -80,12 +85,13 @@ function attributesOf(batch: Uint8Array): string {
   ].join(', ');
 }
 
-function readRecords(reader: FieldReader, cursor: RecordCursor, offset: number): void {
+/** Returns false if no record has this offset. */
+function readRecords(reader: FieldReader, cursor: RecordCursor, offset: number): boolean {
   let earlier = 0;
   let start = reader.position;
   for (; cursor.next() && cursor.offset < offset; earlier++) start = cursor.recordEnd;
   reader.skipTo(start, 'earlier records', 'record', earlier);
-  if (earlier === cursor.recordCount) return;
+  if (earlier === cursor.recordCount || cursor.offset !== offset) return false;
 
   reader.add('record length', 'record', reader.varint());
   reader.add('record attributes', 'record', `${reader.int8()}, unused`);
@@ -101,6 +107,7 @@ function readRecords(reader: FieldReader, cursor: RecordCursor, offset: number):
   }
   reader.skipTo(cursor.recordEnd, 'more headers', 'record', headers - MAX_HEADERS);
   reader.skipTo(reader.bytes.length, 'later records', 'record', cursor.recordCount - earlier - 1);
+  return true;
 }
 
 function readVarlong(reader: ByteReader): bigint {

@@ -3,7 +3,7 @@ import { HttpException, Injectable, NotFoundException, ServiceUnavailableExcepti
 import { errorMessage, peerTimeout } from '@seatlog/runtime';
 import type { BatchCopy, PartitionName, PartitionSummary, RecordTimes } from '@seatlog/view-contracts';
 import { ClusterService } from '../cluster/cluster.service.ts';
-import { describeBatch } from './batch-anatomy.ts';
+import { copyOf, missingCopy } from './batch-copy.ts';
 import { type RawBatch, readBatchFromFiles, readIndexFile } from './log-files.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -31,10 +31,10 @@ export class ReplicasService {
       leaderFirst.map(async (brokerId): Promise<BatchCopy> => {
         try {
           const raw = await this.#readBatch(brokerId, summary, offset);
-          if (raw === null) return { brokerId, batch: null, reason: `Offset ${offset} is not in this log.` };
-          return { brokerId, batch: { ...describeBatch(raw.bytes, offset), file: raw.file } };
+          if (raw !== null) return copyOf(brokerId, raw, offset);
+          return missingCopy(brokerId, summary, offset, `Offset ${offset} is not in this log.`);
         } catch (error) {
-          return { brokerId, batch: null, reason: errorMessage(error) };
+          return missingCopy(brokerId, summary, offset, errorMessage(error));
         }
       }),
     );

@@ -20,6 +20,8 @@ export interface AnnotatedBytes {
 
 export interface StoredBatch extends AnnotatedBytes {
   readonly leaderEpoch: number;
+  /** Its record is the marker that ends a transaction. */
+  readonly isMarker: boolean;
   /** The records of a compressed batch. */
   readonly unpacked: AnnotatedBytes | null;
   /** Null if the batch was fetched through Kafka's protocol. */
@@ -29,8 +31,11 @@ export interface StoredBatch extends AnnotatedBytes {
 /** `GET /api/partitions/:topic/:partition/bytes?offset=` returns one of these per replica, the leader's first. */
 export type BatchCopy = { readonly brokerId: number } & (
   | { readonly batch: StoredBatch }
-  | { readonly batch: null; readonly reason: string }
+  | { readonly batch: null; readonly reason: string; readonly absence?: Absence }
 );
+
+/** Why an offset has no record. A copy without it says nothing about the record, for example because its broker is down. */
+export type Absence = 'compacted' | 'deleted' | 'unwritten';
 
 /** An item of `GET /api/topics/:topic/configs`. */
 export interface TopicSetting {
@@ -42,6 +47,7 @@ export interface TopicSetting {
 /** The subject `tail/<topic>` is a list of these, newest first. Long keys and values are shortened. */
 export type TailRow = { readonly partition: number; readonly offset: number; readonly at: number } & (
   | { readonly type: 'record'; readonly key: string; readonly value: string }
+  /** `count` is a number of offsets. */
   | { readonly type: 'skipped'; readonly count: number }
 );
 

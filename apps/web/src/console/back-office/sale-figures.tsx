@@ -27,7 +27,7 @@ export function SaleFigures({ sale }: { readonly sale: Sale }) {
       >
         {statistics === null ? noDatabase : <Minutes minutes={statistics.minutes} />}
       </Figure>
-      <Figure title="Records not read yet" note="by partition">
+      <Figure title="Offsets not read yet" note="by partition">
         {lag === null ? <p class="bad">{unavailableSince(sale, 'brokers')}</p> : <Lag sale={sale} lags={lag} />}
       </Figure>
     </div>

@@ -77,7 +77,7 @@ function Annotated({ bytes, fields, edits, aboveFields, children }: AnnotatedPro
       >
         <th scope="row">{name}</th>
         <td class="quiet">{rangeText(from, to - 1)}</td>
-        <td title={text}>{flipped === undefined ? text : `was ${text}`}</td>
+        <td>{flipped === undefined ? text : `was ${text}`}</td>
         <td>
           {edits !== undefined && (
             <button

@@ -1,6 +1,6 @@
 import type { BatchCopy, PartitionName, StoredBatch } from '@seatlog/view-contracts';
 import { useRoute } from 'preact-iso/router';
-import { brokersText, epochColour, segmentFile } from '../cluster/cluster-texts.ts';
+import { epochColour, segmentFile } from '../cluster/cluster-texts.ts';
 import { bytesPath, partitionApi, partitionPath } from '../cluster/paths.ts';
 import { PartitionLinks, useReplicaChoice } from '../cluster/replica-choice.tsx';
 import { Loading, Page, type PageProps } from '../page.tsx';
@@ -8,6 +8,7 @@ import { usePolled } from '../../page/use-polled.ts';
 import { countOf, formatNumber } from '../../page/formats.ts';
 import { BatchView, useEditedBatch } from './batch-view.tsx';
 import styles from './bytes.module.css';
+import { findingOf } from './offset-texts.ts';
 
 export default function BytesPage() {
   const { topic = '', partition, offset: text } = useRoute().params;
@@ -35,10 +36,12 @@ export default function BytesPage() {
     </>
   );
   const frame = { title: `Record ${offset} of ${topic}-${partition}`, where, actions: choice };
+  // Kafka's protocol reaches only the leader, so the other replicas are not missing.
+  const finding = findingOf(copy, copy.batch?.file === null ? [] : copies, offset);
   if (copy.batch !== null)
-    return <Batch key={copy.batch.bytes} frame={frame} batch={copy.batch} copies={copies} offset={offset} />;
+    return <Batch key={copy.batch.bytes} frame={frame} batch={copy.batch} copies={copies} finding={finding} />;
   return (
-    <Page {...frame} heading={`Record ${offset} can't be read from broker ${replica}`} lead={copy.reason}>
+    <Page {...frame} heading={finding} lead={copy.reason}>
       {withBatch !== undefined && <Disks copies={copies} />}
     </Page>
   );
@@ -48,17 +51,17 @@ interface BatchProps {
   readonly frame: Omit<PageProps, 'heading'>;
   readonly batch: StoredBatch;
   readonly copies: readonly BatchCopy[];
-  readonly offset: number;
+  readonly finding: string;
 }
 
-function Batch({ frame, batch, copies, offset }: BatchProps) {
+function Batch({ frame, batch, copies, finding }: BatchProps) {
   const edited = useEditedBatch(batch);
   const { flipped, experiments, isValid, bytes } = edited;
   const { file } = batch;
   const differs = file !== null && copies.some((copy) => copy.batch?.bytes !== batch.bytes);
   const heading = () => {
     if (flipped.length === 0 && !isValid) return 'The checksum is wrong, so this batch is corrupt';
-    if (flipped.length === 0) return copiesFinding(file === null ? [] : copies, offset);
+    if (flipped.length === 0) return finding;
     const effect = experiments.find(({ position }) => position === flipped[0])?.effect ?? `changes byte ${flipped[0]}`;
     const change = flipped.length === 1 ? `One flipped bit ${effect}` : `${flipped.length} bits are flipped`;
     return `${change}. The checksum ${isValid ? 'is still right' : 'detects it'}.`;
@@ -82,13 +85,6 @@ function Batch({ frame, batch, copies, offset }: BatchProps) {
       <BatchView edited={edited} />
     </Page>
   );
-}
-
-function copiesFinding(copies: readonly BatchCopy[], offset: number): string {
-  const readable = copies.filter(({ batch }) => batch !== null);
-  if (new Set(readable.map(({ batch }) => batch?.bytes)).size > 1) return `The disks disagree about record ${offset}`;
-  if (readable.length === copies.length) return `The checksum of record ${offset} is right`;
-  return `Record ${offset} can be read only from ${brokersText(readable.map(({ brokerId }) => brokerId))}`;
 }
 
 function Disks({ copies }: { readonly copies: readonly BatchCopy[] }) {

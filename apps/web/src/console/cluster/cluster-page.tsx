@@ -48,7 +48,7 @@ export default function ClusterPage() {
               </th>
               <th scope="col">
                 <b>Producers</b>
-                <small>records a second</small>
+                <small>offsets a second</small>
               </th>
               {brokers.map((broker) => (
                 <th key={broker.brokerId} scope="col" class={styles['broker']} data-stopped={!isServing(broker)}>
@@ -63,7 +63,7 @@ export default function ClusterPage() {
               </th>
               <th scope="col" class={styles['groups']}>
                 <b>Consumer groups</b>
-                <small>and the records that they lag behind</small>
+                <small>and the offsets that they lag behind</small>
               </th>
             </tr>
           </thead>

@@ -11,7 +11,7 @@ export interface LiveCluster {
   readonly cluster: ClusterView | null;
   readonly groups: readonly GroupView[];
   readonly error: string | null;
-  /** Committed records per second, over the last five seconds. */
+  /** Offsets that the high watermarks pass per second, over the last five seconds. */
   readonly rateOf: (partitions: readonly PartitionSummary[]) => number;
 }
 

@@ -111,7 +111,7 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
     })),
   };
   const lag: Lane = {
-    title: 'Lag (unread records)',
+    title: 'Lag (unread offsets)',
     height: 64,
     series: Object.keys(lagSamples.at(-1)?.groups ?? {}).map((group, index) => ({
       name: group,

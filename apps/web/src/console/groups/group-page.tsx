@@ -23,7 +23,7 @@ export default function GroupPage() {
     return <Waiting error={groups.value === null ? groups.error : `The cluster has no group ${groupId}.`} />;
   const { type, state, coordinator, members, partitions, lag } = group;
   const idle = members.filter((name) => partitions.every(({ member }) => member !== name));
-  const width = (records: number) => ({ width: `${Math.min(CELLS, records) * CELL_PIXELS}px` });
+  const width = (offsets: number) => ({ width: `${Math.min(CELLS, offsets) * CELL_PIXELS}px` });
   return (
     <Page
       title={groupId}
@@ -44,7 +44,7 @@ export default function GroupPage() {
       }
       actions={pauseButton}
       heading={lag === 0 ? `${groupId} has read all its records` : `${groupId} is ${countOf(lag, 'offset')} behind`}
-      lead="A committed offset is the next record that the group will read. The lag is its distance from the high watermark."
+      lead="A committed offset is where the group will continue to read. The lag is its distance from the high watermark."
     >
       <Section title={`${countOf(members.length, 'member')}, ${countOf(partitions.length, 'partition')}`}>
         <Table
@@ -55,7 +55,7 @@ export default function GroupPage() {
             '#committed',
             '#high watermark',
             '#lag',
-            `last ${CELLS} records, hatched if unread`,
+            `last ${CELLS} offsets, hatched if unread`,
           ]}
         >
           {partitions.map((one) => (

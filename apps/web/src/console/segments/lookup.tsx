@@ -1,6 +1,7 @@
 import type { OffsetLookup, PartitionName, Segment } from '@seatlog/view-contracts';
 import { useState } from 'preact/hooks';
 import { fromBase64 } from '../bytes/checksums.ts';
+import { absenceText } from '../bytes/offset-texts.ts';
 import { rangeText } from '../cluster/cluster-texts.ts';
 import { bytesPath, partitionApi } from '../cluster/paths.ts';
 import { useQueryNumber } from '../cluster/replica-choice.tsx';
@@ -36,8 +37,9 @@ export function Lookup(props: LookupProps) {
 function LookupForm({ first, last, ...props }: LookupProps & { readonly first: number; readonly last: number }) {
   const [suggestion] = useState(Math.floor(first + 0.6 * (last - first)));
   const [offset = Math.max(first, suggestion), setOffset] = useQueryNumber('offset');
+  const isInLog = offset >= first && offset <= last;
   const { value, failure } = usePolled<OffsetLookup>(
-    partitionApi(props.name, `lookup?offset=${offset}&replica=${props.replica}`),
+    isInLog ? partitionApi(props.name, `lookup?offset=${offset}&replica=${props.replica}`) : null,
     null,
   );
   return (
@@ -56,7 +58,13 @@ function LookupForm({ first, last, ...props }: LookupProps & { readonly first: n
           from {first} to {last}
         </span>
       </label>
-      <FailureMessage failure={failure} />
+      {isInLog ? (
+        <FailureMessage failure={failure} />
+      ) : (
+        <p class="message" role="status">
+          {absenceText(offset < first ? 'deleted' : 'unwritten', offset)}.
+        </p>
+      )}
       {value !== null && <LookupSteps {...props} lookup={value} offset={offset} />}
     </section>
   );
@@ -135,13 +143,16 @@ function LookupSteps({
                   {batch.lastOffset < offset ? (
                     `skip ${formatNumber(batch.sizeBytes)} B`
                   ) : (
-                    <a href={bytesPath(name, offset, replica)}>View the bytes</a>
+                    <a href={bytesPath(name, Math.max(offset, batch.baseOffset), replica)}>View the bytes</a>
                   )}
                 </td>
               </tr>
             ))}
           </tbody>
         </table>
+        {(batches.at(-1)?.baseOffset ?? offset) > offset && (
+          <p>{absenceText('compacted', offset)}, so a read begins with the next batch.</p>
+        )}
       </Step>
     </Steps>
   );
