@@ -1,8 +1,9 @@
 import type { Sale } from '@seatlog/contracts';
 import { performanceName } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
+import { usePause } from '../cluster/live.tsx';
 import { EventFinder, EventOptions } from '../event-finder.tsx';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -26,15 +27,16 @@ const addEvent = (
 export function SalePage() {
   const { query, route } = useLocation();
   const { value, error } = useSubject<Sale>(query['event'] === undefined ? 'sale' : `sale/${query['event']}`);
-  const [paused, setPaused] = useState<Sale | null>(null);
+  const [{ sale }, pauseButton, isPaused] = usePause({ sale: value }, query['event']);
   const [isCancelling, setCancelling] = useState(false);
   const [isExporting, setExporting] = useState(false);
   const rebuild = useAction();
-  const sale = paused ?? value;
-  const choice = useEventChoice(sale, query['event'], (eventId) => {
-    setPaused(null);
-    route(`/sale?event=${eventId}`);
-  });
+  // A dialog that stayed open after Back would act on the other event.
+  useEffect(() => {
+    setCancelling(false);
+    setExporting(false);
+  }, [query['event']]);
+  const choice = useEventChoice(sale, query['event'], (eventId) => route(`/sale?event=${eventId}`));
   if (sale === null) {
     if (choice === false && error === null) return <Loading />;
     const heading = error === null ? 'Loading the sale …' : "The sale can't be shown";
@@ -60,7 +62,7 @@ export function SalePage() {
     <>
       {choice}
       {!isDateInOption && <span>{formatStart(event.startsAt, event.timeZone)}</span>}
-      {paused !== null && <b>Paused at {formatTime(paused.at)}</b>}
+      {isPaused && <b>Paused at {formatTime(sale.at)}</b>}
       <span role="status">
         {rebuilt !== null &&
           `Seat map rebuilt at ${formatTime(rebuilt.at)} from ${countOf(rebuilt.records, 'record')} in ${formatDuration(rebuilt.tookMs)}`}
@@ -78,9 +80,7 @@ export function SalePage() {
         Export…
       </button>
       {addEvent}
-      <button type="button" class="button small" onClick={() => setPaused(paused === null ? sale : null)}>
-        {paused === null ? 'Pause view' : 'Resume view'}
-      </button>
+      {pauseButton}
       {capabilities.value?.mode === 'lab' && (
         <button type="button" class="button small" onClick={() => void rebuild.post('/api/seat-map/rebuild')}>
           Rebuild the seat map

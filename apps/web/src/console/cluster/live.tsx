@@ -1,5 +1,6 @@
 /** Parts that the live views of the cluster share. */
 import type { ClusterView } from '@seatlog/view-contracts';
+import { useLocation } from 'preact-iso/router';
 import { useEffect, useState } from 'preact/hooks';
 import { Loading, Page } from '../page.tsx';
 import { formatNumber } from '../../page/formats.ts';
@@ -35,15 +36,25 @@ export function ControllerNotice({ controller }: Pick<ClusterView, 'controller'>
   );
 }
 
-/** Returns the values to show, and a button that freezes them. */
-export function usePause<T extends object>(live: T) {
-  const [frozen, setFrozen] = useState<T | null>(null);
+/**
+ * Returns the values to show, a button that freezes them, and whether they are frozen. A pause ends when the path changes,
+ * or the `subject` that the query has chosen, because the frozen values would then stand under another address.
+ */
+export function usePause<T extends object>(live: T, subject: string | number = '') {
+  const address = `${useLocation().path} ${subject}`;
+  const [paused, setPaused] = useState<{ readonly address: string; readonly values: T } | null>(null);
+  useEffect(() => setPaused((latest) => (latest?.address === address ? latest : null)), [address]);
+  const frozen = paused?.address === address ? paused.values : null;
   const button = (
-    <button type="button" class="button small" onClick={() => setFrozen(frozen === null ? live : null)}>
+    <button
+      type="button"
+      class="button small"
+      onClick={() => setPaused(frozen === null ? { address, values: live } : null)}
+    >
       {frozen === null ? 'Pause view' : 'Resume view'}
     </button>
   );
-  return [frozen ?? live, button] as const;
+  return [frozen ?? live, button, frozen !== null] as const;
 }
 
 /** Returns the console's time, and renders the component at this interval. */

@@ -15,7 +15,7 @@ export default function SegmentsPage() {
   const name = { topic, partition: Number(partition) };
   const { value: view, error } = useSubject<PartitionView>(`partition/${topic}/${partition}`);
   const [replica, choice] = useReplicaChoice(view?.replicas.map(({ brokerId }) => brokerId) ?? [], view?.leader);
-  const [{ value: segments, failure }, pauseButton] = usePause(useSegments(name, replica));
+  const [{ value: segments, failure }, pauseButton] = usePause(useSegments(name, replica), replica);
   if (replica === undefined || (segments === null && failure === null)) return <Waiting error={error} />;
   const frame = {
     title: `Segments of ${topic}-${partition}`,
