@@ -1,46 +1,78 @@
 /** The pictures that follow one real order. */
-import type { GroupView, RecordTimes, TailRow } from '@seatlog/view-contracts';
-import { useState } from 'preact/hooks';
+import type { ParkedKey } from '@seatlog/contracts';
+import type { GroupView, RecordPage, RecordTimes, TopicRecord } from '@seatlog/view-contracts';
+import { useRef, useState } from 'preact/hooks';
 import { preciseTime } from '../cluster/cluster-texts.ts';
 import { StaleNotice } from '../cluster/live.tsx';
 import { bytesPath, groupPath, ORDERS, partitionApi, partitionPath } from '../cluster/paths.ts';
 import { Step, Steps } from '../cluster/steps.tsx';
+import { FailureMessage } from '../page.tsx';
 import { usePolled } from '../../page/use-polled.ts';
 import { formatDuration } from '../../page/formats.ts';
 import { useSubject } from '../../stream/use-subject.ts';
 import styles from './walk.module.css';
 
-type Order = Extract<TailRow, { type: 'record' }> & { readonly topic: string };
+type Order = TopicRecord & { readonly topic: string };
+
+const POLL_MS = 3000;
+const WORKERS = 'db-writer';
 
 const PURPOSES: readonly (readonly [prefix: string, text: string])[] = [
-  ['db-writer', 'writes the row in PostgreSQL'],
+  [WORKERS, 'writes the row in PostgreSQL'],
   ['seat-map', 'colours the seat on every seat map'],
   ['seat-state', 'publishes the state of the seat to a compacted topic'],
   ['event-statistics', 'counts orders and revenue'],
 ];
 
+/** Anyone may write to the topic, and it also has the cancellations. */
+function isOrder({ value }: TopicRecord): boolean {
+  try {
+    const { type, orderId, orderSeats, paymentReference } = JSON.parse(value) as Record<string, unknown>;
+    return type === 'ReservationCreated' && [orderId, orderSeats, paymentReference].every(Boolean);
+  } catch {
+    return false;
+  }
+}
+
 /** Keeps the order that was the latest when the page opened, until the visitor asks for another one. */
-function useOrder() {
-  const tail = useSubject<readonly TailRow[]>(`tail/${ORDERS}`);
-  const groups = useSubject<readonly GroupView[]>('groups');
+function useLatestOrder() {
   const [order, setOrder] = useState<Order | null>(null);
-  const latest = tail.value?.find((row) => row.type === 'record');
-  if (order === null && latest !== undefined) setOrder({ ...latest, topic: ORDERS });
-  const readers = (groups.value ?? []).flatMap(({ groupId, partitions }) => {
+  const url = order === null ? `/api/topics/${ORDERS}/records?search=ReservationCreated` : null;
+  const { value: page, failure } = usePolled<RecordPage>(url, POLL_MS);
+  // The page of the previous search comes back until the new one has arrived.
+  const used = useRef<RecordPage | null>(null);
+  const isNew = page !== null && page !== used.current;
+  const latest = isNew ? page.records.find(isOrder) : undefined;
+  if (latest !== undefined) {
+    used.current = page;
+    setOrder({ ...latest, topic: ORDERS });
+  }
+  return { order, isMissing: isNew && latest === undefined, failure, followLatest: () => setOrder(null) };
+}
+
+function useOrder() {
+  const { order, isMissing, failure, followLatest } = useLatestOrder();
+  const groups = useSubject<readonly GroupView[]>('groups');
+  const positions = (groups.value ?? []).flatMap(({ groupId, partitions }) => {
     const position = partitions.find(({ topic, partition }) => topic === ORDERS && partition === order?.partition);
     if (position === undefined || order === null) return [];
     return [{ groupId, committed: position.committed ?? 0, hasRead: (position.committed ?? 0) > order.offset }];
   });
+  // A worker also commits past a record that it has parked.
+  const isPassed = positions.some(({ groupId, hasRead }) => groupId === WORKERS && hasRead);
+  const parked = usePolled<readonly ParkedKey[]>(isPassed ? '/api/parked' : null, POLL_MS).value ?? [];
+  const isParked = parked.some(({ key }) => key === order?.key);
+  const readers = positions.map((reader) => ({ ...reader, hasParked: isParked && reader.groupId === WORKERS }));
   const bar = (
     <>
-      {order === null && tail.value !== null && (
+      {isMissing && (
         <p class={styles['empty']}>
           There is no order yet. <a href="/shop">Buy a seat</a>, and it will appear here.
         </p>
       )}
       {order !== null && (
         <div class={styles['bar']}>
-          <button type="button" class="button main small" onClick={() => setOrder(null)}>
+          <button type="button" class="button main small" onClick={followLatest}>
             Follow the latest order
           </button>
           <span>
@@ -53,7 +85,8 @@ function useOrder() {
           </span>
         </div>
       )}
-      <StaleNotice error={tail.error ?? groups.error} />
+      <FailureMessage failure={failure} />
+      <StaleNotice error={groups.error} />
     </>
   );
   return { order, readers, bar };
@@ -66,7 +99,7 @@ export function Lifecycle() {
   if (order === null) return bar;
   const leader = times.find(({ wasLeader }) => wasLeader);
   const after = (at: number | null = null) => (at === null ? 'Not available' : `+${formatDuration(at - order.at)}`);
-  const done = readers.filter(({ hasRead }) => hasRead).length;
+  const done = readers.filter(({ hasRead, hasParked }) => hasRead && !hasParked).length;
   return (
     <>
       {bar}
@@ -136,7 +169,7 @@ function Readers({
   const offsets = Array.from({ length: Math.min(12, order.offset + 1) }, (_, index) => order.offset - index).reverse();
   return (
     <div>
-      {readers.map(({ groupId, committed, hasRead }) => (
+      {readers.map(({ groupId, committed, hasRead, hasParked }) => (
         <div key={groupId} class={`ruled ${styles['comparison']}`}>
           <p>
             <a href={groupPath(groupId)}>
@@ -151,7 +184,13 @@ function Readers({
             record {order.offset}
           </span>
           <p>
-            <b class={hasRead ? 'fine' : ''}>{hasRead ? '✓ has processed it' : 'has not committed it yet'}</b>{' '}
+            {hasParked ? (
+              <a class="bad" href="/sale">
+                has parked records of this seat
+              </a>
+            ) : (
+              <b class={hasRead ? 'fine' : ''}>{hasRead ? '✓ has processed it' : 'has not committed it yet'}</b>
+            )}{' '}
             <small>committed offset {committed}</small>
           </p>
         </div>
