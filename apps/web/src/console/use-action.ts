@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { type Failure, sendRequest } from '../page/http.ts';
 
 export interface Action {
@@ -10,11 +10,13 @@ export interface Action {
 
 /**
  * Sends the requests of a group of buttons. A double click sends one request. A click on another button is always sent,
- * because a busy console can need longer for a response than the user for the next click.
+ * because a busy console can need longer for a response than the user for the next click. A failure is shown until the
+ * next request, or until the `situation` changes that may have caused it.
  */
-export function useAction(): Action {
+export function useAction(situation?: unknown): Action {
   const [inFlight, setInFlight] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<Failure | null>(null);
+  useEffect(() => setFailure(null), [situation]);
   const post = async <T>(url: string, body = {}) => {
     const request = JSON.stringify([url, body]);
     if (inFlight.includes(request)) return null;

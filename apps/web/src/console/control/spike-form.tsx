@@ -19,9 +19,9 @@ export const isRunning = ({ spike }: ControlRoom): boolean =>
 
 /** Starts and stops `seatlog load` (L11), and empties the hall for the next spike. */
 export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }: SpikeFormProps) {
-  const { post, failure } = useAction();
   const [isResetting, setResetting] = useState(false);
   const isBusy = isRunning(room);
+  const { post, failure } = useAction(isBusy);
   const shown = room.spike ?? DEFAULT_SPIKE;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -57,7 +57,12 @@ export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }
   return (
     <>
       <form class={styles['spike']} onSubmit={submit}>
-        <button type="submit" class={isBusy ? 'button' : 'button main'}>
+        {/* The second click of a double click would start another spike, or stop this one. */}
+        <button
+          type="submit"
+          class={isBusy ? 'button' : 'button main'}
+          onClick={(click) => click.detail > 1 && click.preventDefault()}
+        >
           {isBusy ? 'Stop the spike' : 'Start a spike'}
         </button>
         <label>{numberField('rate', 2000)} buyers per second</label>
@@ -93,8 +98,8 @@ export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }
           onClose={() => setResetting(false)}
         >
           <p>
-            All orders of this test event are cancelled and refunded, including yours. The chart is cleared, and the
-            settings stay.
+            All orders of this test event are cancelled and refunded, including yours. Its lost orders are forgotten,
+            the chart is cleared, and the settings stay.
           </p>
           <div class="actions">
             <button type="button" class="button main" onClick={reset}>

@@ -33,6 +33,7 @@ interface SendBarProps {
 function SendBar({ log: { actions, name, error }, count, children }: SendBarProps) {
   const [outcome, setOutcome] = useState('');
   const send = async (form: HTMLFormElement) => {
+    setOutcome('');
     const result = await actions.produce({
       ...name,
       ...Object.fromEntries(new FormData(form)),

@@ -62,9 +62,12 @@ function BatchingRace() {
     setResults('running');
     const send = (asOneBatch: boolean) =>
       actions.produce({ ...PLAYGROUND, partition: 2, count: RECORDS, acks: '1', asOneBatch });
-    setResults([await send(false), await send(true)]);
+    const first = await send(false);
+    // The success of the second request would hide the failure of the first.
+    setResults([first, first === null ? null : await send(true)]);
   };
   const [single, batched] = results === 'running' ? [] : results;
+  const error = single?.error ?? batched?.error ?? null;
   const longest = Math.max(single?.tookMs ?? 1, batched?.tookMs ?? 1);
   const row = (name: string, how: string, result: ProduceResult | null | undefined) => (
     <div class={styles['comparison']}>
@@ -96,6 +99,7 @@ function BatchingRace() {
         )}
         <span role="status">
           {results === 'running' && 'Sending…'}
+          {error !== null && `The send failed with ${error}.`}
           {single?.error === null &&
             batched?.error === null &&
             `The batch was ${(single.tookMs / batched.tookMs).toFixed(1)} times as fast in this run, with acks=1 and the time to connect.`}
