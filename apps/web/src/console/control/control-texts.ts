@@ -53,6 +53,14 @@ export function headingOf(room: Pick<ControlRoom, 'at' | 'spike' | 'seconds' | '
   return 'Run a guided experiment, or start a spike and change the sale';
 }
 
+/** An experiment can add partitions, and no broker can take them away again. */
+export function settingsAfterExperiment({ group, settings }: Pick<ControlRoom, 'group' | 'settings'>): string {
+  const existing = group?.partitions.length ?? 0;
+  const { partitions: used = existing } = settings;
+  if (used >= existing) return 'Your settings are back.';
+  return `Your settings are back, but the topic keeps its ${existing} partitions, because none can be removed. The shop uses ${used} of them until it restarts.`;
+}
+
 const MONEY = {
   reserved: 'reserved on the card, not charged',
   released: 'released, never charged',

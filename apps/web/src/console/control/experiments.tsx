@@ -6,6 +6,7 @@ import { SimulatedTag } from '../simulated.tsx';
 import { useAction } from '../use-action.ts';
 import { formatDuration, formatNumber } from '../../page/formats.ts';
 import { Icon } from '../../theme/icon.tsx';
+import { settingsAfterExperiment } from './control-texts.ts';
 import shared from './control.module.css';
 import styles from './experiments.module.css';
 import { GroupPicture } from './group-picture.tsx';
@@ -16,9 +17,10 @@ import { StagePicture } from './stage-picture.tsx';
 import { WaysPicture } from './ways-picture.tsx';
 
 export function ExperimentButtons({ room }: { readonly room: ControlRoom }) {
-  const { post, failure, isInFlight } = useAction();
   const { experiments, experiment } = room;
-  const isBusy = isInFlight || (experiment === null ? isRunning(room) : experiment.state === 'running');
+  const isTaken = experiment === null ? isRunning(room) : experiment.state === 'running';
+  const { post, failure, isInFlight } = useAction(isTaken);
+  const isBusy = isInFlight || isTaken;
   return (
     <>
       <section class={styles['buttons']} aria-label="Guided experiments">
@@ -145,7 +147,7 @@ function Result({ room, experiment }: ExperimentProps) {
         <span class="quiet">
           {endedAt === null
             ? `${Math.round((room.at - startedAt) / 1000)} s of about a minute`
-            : `It took ${Math.round((endedAt - startedAt) / 1000)} s. Your settings are back.`}
+            : `It took ${Math.round((endedAt - startedAt) / 1000)} s. ${settingsAfterExperiment(room)}`}
         </span>
       </div>
       <FailureMessage failure={failure} />
