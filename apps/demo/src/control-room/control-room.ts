@@ -272,7 +272,7 @@ export class ControlRoom implements AsyncDisposable {
     for (let from = 0; from < orderIds.length; from += ORDERS_PER_TRANSACTION)
       await this.#cancellations.cancelOrders(orderIds.slice(from, from + ORDERS_PER_TRANSACTION), 'OPERATOR', 'seat');
     this.#spike = null;
-    this.#record.forgetLosses();
+    this.#record.forgetLosses(eventId);
     this.#record.clearChart();
     this.#record.mark('reset', `${name} reset: ${plural(orderIds.length, 'order')} cancelled`);
   }

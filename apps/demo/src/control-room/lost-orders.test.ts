@@ -32,6 +32,20 @@ it('L13: calls an order lost only if the log lacks it, however far the workers a
   expect(await check('broker-2')).toEqual([]);
 });
 
+it('L13: forgets the losses of one event, and keeps those of the others', async () => {
+  const losses = new LostOrders({
+    readUnread: async () => ({ ranges: [], inSync: [] }),
+    readOrderIds: async () => [],
+    acksOf: () => '1',
+    orderRepository: { findRecordedOrders: async () => new Set() },
+    catalogue: { findSeats: async () => new Map() },
+  } satisfies Partial<LossSources> as unknown as LossSources);
+  losses.add([order('of-gala', 9000), { ...order('of-club', 9000), eventId: 'club' }]);
+  await losses.check(Infinity, []);
+  expect(losses.forget('club')).toEqual(['of-club']);
+  expect(losses.all).toMatchObject([{ orderId: 'of-gala' }]);
+});
+
 it('L13: knows the acks of an order after they have been switched', () => {
   const acks = new AcksHistory();
   acks.record('all', 0, 10);

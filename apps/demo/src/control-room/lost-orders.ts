@@ -64,8 +64,11 @@ export class LostOrders {
     for (const orderId of orderIds) this.#lost.delete(orderId);
   }
 
-  clear(): void {
-    this.#lost.clear();
+  /** Returns the ids of the event's lost orders. */
+  forget(eventId: string): readonly string[] {
+    const orderIds = this.all.filter((order) => order.eventId === eventId).map(({ orderId }) => orderId);
+    this.withdraw(orderIds);
+    return orderIds;
   }
 
   /** `add` has all orders up to `knownUntil`. `absentBrokers` are the names of those that are paused or down. */

@@ -100,9 +100,8 @@ export class RecordedSale {
     this.tickets.clearSeconds();
   }
 
-  forgetLosses(): void {
-    this.tickets.forget(this.losses.all.map(({ orderId }) => orderId));
-    this.losses.clear();
+  forgetLosses(eventId: string): void {
+    this.tickets.forget(this.losses.forget(eventId));
   }
 
   async checkTickets(isSelling: boolean): Promise<void> {

@@ -42,7 +42,7 @@ export function Changes({ room }: { readonly room: ControlRoom }) {
   );
 }
 
-export function LostOrders({ room: { lost, lostCount } }: { readonly room: ControlRoom }) {
+export function LostOrders({ room: { lost, lostCount, events } }: { readonly room: ControlRoom }) {
   const [showsAll, setShowsAll] = useState(false);
   return (
     <section class={`ruled ${styles['changes']}`} aria-label="Lost orders" id="lost">
@@ -53,7 +53,7 @@ export function LostOrders({ room: { lost, lostCount } }: { readonly room: Contr
           : 'The shop accepted them, but no surviving broker has them, so these buyers get no ticket. Only confirmed orders are charged, and the reconciliation releases reserved money after 30 minutes.'}
       </p>
       {lostCount > 0 && (
-        <Table label="Lost orders" columns={['accepted', 'acks', 'seat', 'money', 'order']}>
+        <Table label="Lost orders" columns={['accepted', 'acks', 'event', 'seat', 'money', 'order']}>
           {lost
             .toReversed()
             .slice(0, showsAll ? undefined : FIRST_ROWS)
@@ -61,6 +61,7 @@ export function LostOrders({ room: { lost, lostCount } }: { readonly room: Contr
               <tr key={order.orderId}>
                 <td class="quiet">{formatTime(order.acceptedAt)}</td>
                 <td>{order.acks ?? '?'}</td>
+                <td>{events.find(({ eventId }) => eventId === order.eventId)?.name ?? order.eventId}</td>
                 <td>{order.place}</td>
                 <td>{moneyOf(order)}</td>
                 <td class="quiet">
