@@ -35,6 +35,10 @@ const refusal = (command: string, response: string) => ({
 it.each([
   ['MAIL FROM', '550 no'],
   ['CONN', '421 4.7.0 Too many connections'],
+  ['RCPT TO', '421 4.3.2 Service shutting down'],
+  ['RCPT TO', '451 4.3.5 Server configuration problem'],
+  ['DATA', '452 4.3.1 Insufficient system storage'],
+  ['DATA', '451 4.3.0 Error: queue file write error'],
   ['RCPT TO', '530 5.7.0 Must issue a STARTTLS command first'],
   ['RCPT TO', '553 5.7.1 <tickets@example.org>: Sender address rejected: not owned by user shop'],
   ['RCPT TO', '450 4.1.8 Domain not found'],

@@ -14,11 +14,13 @@ const MAX_ATTEMPTS = 100;
 const AUTHENTICATION_REQUIRED = 530;
 /**
  * Servers report a refusal of the shop at any step: Postfix by default after RCPT TO, and many services only after the
- * text. Only two status codes of RFC 3463 name the sender, so the words of the response decide too.
+ * text. Only a few status codes of RFC 3463 name the sender or the server, so the words of the response decide too.
  */
 const ABOUT_THE_SHOP = [
   /\b[45]\.1\.[78]\b/,
   /\bsender\b|\bfrom address|send ?as|not verified|not authorized to perform/i,
+  // The server is full, shutting down or misconfigured. 4.3.0 can also be a failed lookup of one recipient.
+  /^4\d\d[ -]4\.3\.[125]\b|\bqueue file write error/,
   // A quota of the shop's account. That of a recipient's mailbox has other words.
   /(?:sending|relay|submission|daily|hourly|monthly)[ \w]{0,20}(?:limit|quota)|sending (?:rate|paused|suspended)|\bthrottl/i,
   /\bauth(?:enticat\w+)?\b|\bclient host\b|\bhelo\b/i,
