@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { fingerprintOf, reservationEvents } from '@seatlog/booking';
+import { isMarkedPublic, openDatabase, setPublicMark } from '@seatlog/booking-database';
 import { cancelled, created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
@@ -66,6 +67,16 @@ async function backedUpShop() {
 const printing = (code: number, text: RegExp) => ({ code, stdout: expect.stringMatching(text) });
 
 describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
+  it('leaves a public shop public, also with a backup from before its mark', async () => {
+    const { env, restore, file } = await backedUpShop();
+    await using database = openDatabase({ url: env.DATABASE_URL, applicationName: 'test' });
+    expect(await restore(file)).toMatchObject({ code: 0 });
+    expect(await isMarkedPublic(database)).toBe(false);
+    await setPublicMark(database, true);
+    expect(await restore(file)).toMatchObject({ code: 0 });
+    expect(await isMarkedPublic(database)).toBe(true);
+  });
+
   it('refuses a backup that the log does not reach, unless that is accepted, and can be undone', async () => {
     const { sell, restore, file, client, buyers } = await backedUpShop();
     await sell(bob);

@@ -71,6 +71,11 @@ const REPLICA_IDENTITIES = `
       CASE relreplident WHEN 'd' THEN 'DEFAULT' WHEN 'f' THEN 'FULL' ELSE 'NOTHING' END))
   FROM objects JOIN pg_class ON pg_class.oid = relation WHERE type = 'TABLE'`;
 
+/** This comment marks the database of a public shop, which must stay public with a backup from before its mark. */
+const PUBLIC_MARK = `
+  SELECT ${STEPS.grant}, target, 'the mark of a public shop', format('COMMENT ON TABLE %s IS %L', target, mark)
+  FROM objects, obj_description(relation, 'pg_class') AS mark WHERE name = 'schema_migrations' AND mark IS NOT NULL`;
+
 /** What the backup has brought, and may have been withdrawn since. The privileges of an owner move to the next one. */
 const REVOCATIONS = `
   SELECT ${STEPS.revoke}, target, 'the grants on ' || name,
@@ -99,7 +104,7 @@ function withObjectsIn(schema: string, { objects, to }: AccessTransfer): string 
 export function sqlToNoteAccess(transfer: AccessTransfer): string {
   const from = escapeLiteral(transfer.from);
   const to = escapeLiteral(transfer.to);
-  const statements = [OWNERS, GRANTS, POLICIES, PUBLICATIONS, REPLICA_IDENTITIES].join(' UNION ALL ');
+  const statements = [OWNERS, GRANTS, POLICIES, PUBLICATIONS, REPLICA_IDENTITIES, PUBLIC_MARK].join(' UNION ALL ');
   return `
     DO $note$ DECLARE noted json; owners regrole[]; each_owner regrole; BEGIN
       ${withObjectsIn(transfer.from, transfer)}
