@@ -203,11 +203,12 @@ Press Ctrl-C to stop.
 
 /**
  * Keeps a password out of the output. If it has a file, the URL has a command in its place, so that the URL still works
- * when it is pasted into a shell.
+ * when it is pasted into a shell. Its query is left out, because zsh would take the question mark for a pattern.
  */
 export function printableUrl(url: string, passwordFile: string | null): string {
   const replacement = passwordFile === null ? '***' : `$(cat '${passwordFile.replaceAll("'", `'\\''`)}')`;
-  return url.replace(/^(\w+:\/\/[^:/]*:)[^/]*@/, (_, start: string) => `${start}${replacement}@`);
+  const shown = passwordFile === null ? url : url.replace(/\?.*/, '');
+  return shown.replace(/^(\w+:\/\/[^:/]*:)[^/]*@/, (_, start: string) => `${start}${replacement}@`);
 }
 
 /** Explains why an address does not have its usual port. */

@@ -57,6 +57,7 @@ it.each(['postgres://seatlog:the-password@127.0.0.1:5432/seatlog', 'redis://:the
     expect(printableUrl(url, null)).toBe(url.replace('the-password', '***'));
     const printed = printableUrl(url, file);
     expect(printed).not.toContain('the-password');
+    expect(printableUrl(`${url}?sslmode=disable`, file)).toBe(printed);
     expect(execFileSync('sh', ['-c', `URL=${printed} printenv URL`], { encoding: 'utf8' })).toBe(`${url}\n`);
   },
 );
