@@ -147,6 +147,47 @@ describe('E26: a start', () => {
     });
   });
 
+  const BALCONY = { name: 'Balcony', rows: 'A-B', seats: '1-2', price: 30 };
+  const RICH = {
+    sections: [STALLS, BALCONY],
+    standing: [{ name: 'Floor', capacity: 3, price: 10 }],
+    description: 'Late',
+    venue: { name: 'Club' },
+    organiser: { name: 'Club', email: 'club@example.org', logo: 'logo.png' },
+    saleStartsAt: '2999-01-01 10:00',
+    endsAt: '2999-05-18 23:00',
+    blocked: ['Stalls/A/1'],
+    flags: { wheelchair: ['Stalls/A/2'] },
+  };
+  it.each<[string, object]>([
+    ['other settings', { ...RICH, currency: 'USD', test: true, maxSeatsPerOrder: 2, requireContact: true }],
+    ['the settings left out', {}],
+    ['no logo', { ...RICH, organiser: { name: 'Club' } }],
+    ['the same times in another zone', { ...RICH, timeZone: 'Asia/Tokyo' }],
+    ['a renamed section', { ...RICH, sections: [STALLS, { ...BALCONY, name: 'Circle' }] }],
+    ['a section renamed by its id', { ...RICH, sections: [STALLS, { ...BALCONY, id: 'Balcony', name: 'Circle' }] }],
+    ['sections in another order', { ...RICH, sections: [BALCONY, STALLS] }],
+    ['a new first section', { ...RICH, sections: [{ ...BALCONY, name: 'Pit' }, STALLS, BALCONY] }],
+    ['seats in another order', { ...RICH, sections: [{ ...STALLS, seats: '3-1' }, BALCONY] }],
+    [
+      'other rows, and an aisle',
+      {
+        ...RICH,
+        sections: [
+          { ...STALLS, rows: 'A-C', aisles: [0] },
+          { ...BALCONY, rows: 'B' },
+        ],
+      },
+    ],
+    ['less standing room', { ...RICH, standing: [{ name: 'Floor', capacity: 2, price: 12 }] }],
+  ])('does to an untouched event what `events apply` does, for a file with %s', async (_, edited) => {
+    await start(RICH);
+    for (const file of [edited, RICH]) {
+      expect([(await start(file))?.outcome, warnings]).toEqual(['changed', []]);
+      expect(await applyEventDefinitions(fixture.database, [fileOf(file)])).toMatchObject([{ changes: [] }]);
+    }
+  });
+
   it('leaves an edited file to the first start after the replay of a restored database', async () => {
     await start();
     await apply(LATER);
