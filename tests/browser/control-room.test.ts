@@ -67,7 +67,7 @@ describe('the control room', { tags: 'chromium' }, () => {
       await page.screenshot({ path: join(PICTURES, 'stages.png') });
     });
 
-  it('L10, L11, L13, L25: guided experiments show what the log does, and that a killed leader loses orders with acks=1 and none with acks=all', async () => {
+  it('L10, L11, L13, L24, L25: guided experiments show what the log does, and that a killed leader loses orders with acks=1 and none with acks=all', async () => {
     const data = join(isolateLab(), 'data');
     const demo = new Command('apps/cli/src/main.ts', ['demo', '--no-build', '--data', data, '--partitions', '3']);
     onTestFinished(async () => {

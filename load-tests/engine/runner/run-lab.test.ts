@@ -111,7 +111,7 @@ describe('the runner', () => {
 
   it.each([
     [Infinity, 0, 'better', [7, 7]],
-    [2, 130, undefined, [1, 0]],
+    [2, 130, 'undecided', [1, 0]],
     [14, 130, 'undecided', [7, 0]],
     [30, 130, 'undecided', [7, 7]],
   ] as const)(
