@@ -140,7 +140,7 @@ x-after-provision: &after-provision
   postgres: { condition: service_healthy }
 
 # The variables that each service takes from the shell or from .env.
-# Generated from their schemas. Update with UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference
+# Generated from their schemas. Update with npm run reference
 x-variables:
   tracing: &tracing {
     OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, OTEL_EXPORTER_OTLP_PROTOCOL,
@@ -166,6 +166,13 @@ x-variables:
   event-statistics: &of-event-statistics {
     <<: *tracing, GIVE_WAY, LOG_LEVEL, SESSION_TIMEOUT_MS
     }
+  fulfilment: &of-fulfilment {
+    <<: *tracing, ERASE_CONTACTS_AFTER_MS, GIVE_WAY, LOG_LEVEL, MAIL_FROM, MAX_MAILS_PER_ADDRESS,
+    MAX_MAILS_PER_RECIPIENT, METADATA_MAX_AGE_MS, PARTITION_KEY, PAYMENT_CONCURRENCY, PAYMENT_ORPHAN_AGE_MS,
+    PAYMENT_RATE_LIMIT, PAYMENT_RECONCILE_INTERVAL_MS, PAYMENT_SETTLEMENT_PERCENT, PAYMENT_SIMULATOR_SECRET,
+    PAYMENT_TIMEOUT_MS, PUBLIC_SHOP, SEND_MAIL, SESSION_TIMEOUT_MS, SMTP_URL, STRIPE_SECRET_KEY,
+    STRIPE_WEBHOOK_SECRET, TOKEN_SECRET
+    }
   outbox-relay: &of-outbox-relay {
     <<: *tracing, BATCH_MAX_MESSAGES, LEASE_MS, LOG_LEVEL, METADATA_MAX_AGE_MS, POLL_INTERVAL_MS
     }
@@ -176,13 +183,6 @@ x-variables:
     ALLOW_OTHER_TABLES, DOOR_SECRET, LOG_LEVEL, OPERATOR_SECRET, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT,
     TOKEN_SECRET
     }
-  fulfilment: &of-fulfilment {
-    <<: *tracing, ERASE_CONTACTS_AFTER_MS, GIVE_WAY, LOG_LEVEL, MAIL_FROM, MAX_MAILS_PER_ADDRESS,
-    MAX_MAILS_PER_RECIPIENT, METADATA_MAX_AGE_MS, PARTITION_KEY, PAYMENT_CONCURRENCY, PAYMENT_ORPHAN_AGE_MS,
-    PAYMENT_RATE_LIMIT, PAYMENT_RECONCILE_INTERVAL_MS, PAYMENT_SETTLEMENT_PERCENT, PAYMENT_SIMULATOR_SECRET,
-    PAYMENT_TIMEOUT_MS, PUBLIC_SHOP, SEND_MAIL, SESSION_TIMEOUT_MS, SMTP_URL, STRIPE_SECRET_KEY,
-    STRIPE_WEBHOOK_SECRET, TOKEN_SECRET
-    }
   reservation-worker: &of-reservation-worker {
     <<: *tracing, BATCH_INTERVAL_MS, BATCH_MAX_RECORDS, LOG_LEVEL, METADATA_MAX_AGE_MS, ORDER_COMPLETION_TIMEOUT_MS,
     PARTITION_KEY, SEAT_LOCK_TTL_MS, SESSION_TIMEOUT_MS
@@ -191,8 +191,8 @@ x-variables:
     <<: *tracing, CATALOGUE_REFRESH_MS, CONSOLE_KEY, GIVE_WAY, LOG_LEVEL, MAX_VIEWERS, PARTITION_KEY
     }
   all: &of-all { <<: [
-    *of-booking-api, *of-console, *of-event-statistics, *of-outbox-relay, *of-payment-simulator, *of-provision,
-    *of-fulfilment, *of-reservation-worker, *of-seat-projector
+    *of-booking-api, *of-console, *of-event-statistics, *of-fulfilment, *of-outbox-relay, *of-payment-simulator,
+    *of-provision, *of-reservation-worker, *of-seat-projector
     ] }
 # End of the generated lists.
 

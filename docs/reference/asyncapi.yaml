@@ -1,4 +1,4 @@
-# Generated from the code. Update with UPDATE_SURFACE=true npx vitest run tests/compatibility/surface/reference
+# Generated from the code. Update with npm run reference
 asyncapi: 3.0.0
 info:
   title: Topics of Seatlog
@@ -1252,8 +1252,6 @@ channels:
                 - api
                 - coreShare
                 - coreSpeed
-                - utilization
-                - machineUtilization
                 - isSlow
                 - isProviderSlow
                 - confirmedPerSecond
@@ -2265,51 +2263,51 @@ operations:
       $ref: "#/channels/shop-changes"
     tags:
       - name: outbox-relay
-  refund-notifier_receive_refund-events_as_refund-notifier:
+  fulfilment_receive_refund-events_as_refund-notifier:
     action: receive
     channel:
       $ref: "#/channels/refund-events"
     tags:
-      - name: refund-notifier
+      - name: fulfilment
     bindings:
       kafka:
         groupId:
           type: string
           default: refund-notifier
-  refund-notifier_receive_payment-events_as_payments:
+  fulfilment_receive_payment-events_as_payments:
     action: receive
     channel:
       $ref: "#/channels/payment-events"
     tags:
-      - name: refund-notifier
+      - name: fulfilment
     bindings:
       kafka:
         groupId:
           type: string
           default: payments
-  refund-notifier_receive_payment-events_as_mail:
+  fulfilment_receive_payment-events_as_mail:
     action: receive
     channel:
       $ref: "#/channels/payment-events"
     tags:
-      - name: refund-notifier
+      - name: fulfilment
     bindings:
       kafka:
         groupId:
           type: string
           default: mail
-  refund-notifier_receive_simulated-payments:
+  fulfilment_receive_simulated-payments:
     action: receive
     channel:
       $ref: "#/channels/simulated-payments"
     tags:
-      - name: refund-notifier
-  refund-notifier_send_simulated-payments:
+      - name: fulfilment
+  fulfilment_send_simulated-payments:
     action: send
     channel:
       $ref: "#/channels/simulated-payments"
     tags:
-      - name: refund-notifier
+      - name: fulfilment
   event-statistics_receive_reservation-events_as_event-statistics:
     action: receive
     channel:
