@@ -86,3 +86,52 @@ describe.each(['classic', 'consumer'] as const)('a %s group that has begun at th
     expect(cluster.records('t', options).slice(2)).toHaveLength(expected.length);
   });
 });
+
+describe.each(['classic', 'consumer'] as const)('a new %s group whose members commit by hand', (groupProtocol) => {
+  async function setUpMembers() {
+    const cluster = await createTestCluster({ clock: 'virtual', topics: [{ name: 't', partitions: 2 }] });
+    const client = createClient(cluster.clientOptions);
+    onTestFinished(async () => {
+      await cluster.waitFor(client.close());
+      await cluster[Symbol.asyncDispose]();
+    });
+    const send = (partition: number, value: string) =>
+      cluster.waitFor(client.producer().send({ topic: 't', partition, value }));
+    const consume = async (members: number, meanwhile?: () => Promise<unknown>) => {
+      const values: string[] = [];
+      const consumers = Array.from({ length: members }, () =>
+        client.consumer({ groupId: 'g', groupProtocol, topics: ['t'] }),
+      );
+      const loops = consumers.map(async (consumer) => {
+        for await (const batch of consumer.batches()) {
+          values.push(...batch.records.map(({ value }) => Buffer.from(value ?? []).toString()));
+          await batch.commit();
+        }
+      });
+      await cluster.advance(30_000);
+      await meanwhile?.();
+      await cluster.advance(15_000);
+      await cluster.waitFor(Promise.all([...consumers.map((consumer) => consumer.close()), ...loops]));
+      return values;
+    };
+    for (const partition of [0, 1]) await send(partition, 'before the group');
+    return { send, consume };
+  }
+
+  it.each([1, 2])(
+    'continues where it has begun in a partition without new records, with %i members',
+    async (members) => {
+      const { send, consume } = await setUpMembers();
+      expect(await consume(members, () => send(0, 'first'))).toEqual(['first']);
+      await send(1, 'while stopped');
+      expect(await consume(members)).toEqual(['while stopped']);
+    },
+  );
+
+  it('stays new until a member commits', async () => {
+    const { send, consume } = await setUpMembers();
+    await consume(1);
+    await send(1, 'while stopped');
+    expect(await consume(1)).toEqual([]);
+  });
+});

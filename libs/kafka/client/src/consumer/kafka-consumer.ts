@@ -90,6 +90,7 @@ export class KafkaConsumer implements Consumer {
     this.#progress = new ProgressMonitor(ports.clock, settings.stallTimeoutMs ?? settings.maxPollIntervalMs);
     this.#commits = new OffsetCommits(cluster, settings, {
       send: (offsets, readers) => this.#sendCommit(offsets, readers),
+      isNewGroup: async (deadline) => (await offsets?.isNewGroup({ deadline })) ?? true,
       onError: (error) => void (this.#lastError = error),
     });
     this.#fetcher = new Fetcher(cluster, settings, `${purpose}-fetch`, {
