@@ -15,6 +15,6 @@ export function storedSecret(dataDirectory: string, name: string): string {
   const stored = existsSync(file) ? readFileSync(file, 'utf8') : '';
   if (stored !== '') return stored;
   const secret = randomBytes(SECRET_BYTES).toString('base64url');
-  writeFileSync(file, secret, { mode: 0o600 });
+  writeFileSync(file, secret, { mode: 0o600, flush: true });
   return secret;
 }

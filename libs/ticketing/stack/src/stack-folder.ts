@@ -116,7 +116,9 @@ export class StackFolder {
     }
     const stored = readMarker(this.#dataDirectory).brokers;
     if (stored === undefined) {
-      writeFileSync(join(this.#dataDirectory, MARKER), `${JSON.stringify({ version: VERSION, brokers })}\n`);
+      writeFileSync(join(this.#dataDirectory, MARKER), `${JSON.stringify({ version: VERSION, brokers })}\n`, {
+        flush: true,
+      });
     } else if (stored !== brokers) {
       throw new LocalStackError(
         'LAYOUT_MISMATCH',

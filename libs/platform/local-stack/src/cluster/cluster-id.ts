@@ -11,7 +11,7 @@ export function readOrCreateClusterId(dataDirectory: string): string {
   } catch {
     const id = randomBytes(ID_BYTES).toString('base64url');
     mkdirSync(dataDirectory, { recursive: true });
-    writeFileSync(file, `${id}\n`);
+    writeFileSync(file, `${id}\n`, { flush: true });
     return id;
   }
 }
