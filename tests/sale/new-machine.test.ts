@@ -3,6 +3,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { waitUntilIdle } from '@seatlog/audit';
+import { isMarkedPublic, openDatabase, setPublicMark } from '@seatlog/booking-database';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { readRunningStack } from '@seatlog/ticketing-stack';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -27,7 +28,8 @@ async function startDemo(data: string, ...flags: readonly string[]) {
   const { endpoints } = readRunningStack(data)!;
   const api = endpoints.bookingApiUrl;
   const buy = async (seat: string) => placeOrder(api, await orderOf(api, 'ada', [`${EVENT}:${seat}`]));
-  return { endpoints, api, buy, stop };
+  const open = () => openDatabase({ url: endpoints.databaseUrl, applicationName: 'test' });
+  return { endpoints, api, buy, stop, open };
 }
 
 it('T22: keeps the sold seats of a backup on a new machine, and admits their tickets', {
@@ -43,6 +45,8 @@ it('T22: keeps the sold seats of a backup on a new machine, and admits their tic
   await untilStatus(statusUrl, 'CONFIRMED');
   const [code] = await ticketCodesOf(statusUrl);
   await waitUntilIdle(first.endpoints);
+  await using original = first.open();
+  await setPublicMark(original, true);
   expect((await runCommand(CLI, ['backup', file, '--data', lost])).output).toContain(join(lost, 'token-secret'));
   await first.stop();
 
@@ -53,6 +57,9 @@ it('T22: keeps the sold seats of a backup on a new machine, and admits their tic
   expect([(await second.buy('C-6-1')).status, (await second.buy('C-6-2')).status]).toEqual([409, 202]);
   expect(await scan(second.endpoints, EVENT, code, 'first-scan')).toBe('ADMITTED');
   expect((await runCommand(CLI, ['recover', '--data', data])).output).toContain('✓ no violations');
+  // With the mark of a public shop, a demo on a server of its own would not start again.
+  await using restored = second.open();
+  expect(await isMarkedPublic(restored)).toBe(false);
   expect(readFileSync(join(data, 'token-secret'), 'utf8')).toBe(process.env['TOKEN_SECRET']);
   await second.stop();
   expect(await refusal()).toContain('has orders already');

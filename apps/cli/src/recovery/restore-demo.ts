@@ -1,5 +1,6 @@
 /** `seatlog demo --restore`. It runs when the stores are ready, and before any service starts. */
 import { writeFileSync } from 'node:fs';
+import { openDatabase, setPublicMark } from '@seatlog/booking-database';
 import { readContents } from '@seatlog/recovery/operations';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
@@ -21,6 +22,9 @@ export async function restoreDemo(
     );
   }
   await restoreInto(context, demo, file, { yes: true, accept, workerGroup: 'db-writer' });
+  // The backup of a public shop brings its mark, with which the next start would refuse the demo's own database.
+  await using database = openDatabase({ url: demo.databaseUrl, applicationName: 'seatlog-restore' });
+  await setPublicMark(database, false);
   // Later starts must accept the tickets also without the variable.
   const secret = secretIn(context.terminal.env, 'TOKEN_SECRET');
   if (secret !== undefined) writeFileSync(demoSecretFile(demo.dataDirectory), secret, { mode: 0o600, flush: true });
