@@ -2,6 +2,7 @@
  * Writes one JSON line per event to stdout: level, time, service, msg and the fields of the call. Errors include code,
  * message, stack and cause. A line of a traced request has its `traceId`. A call never throws.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { errorMessage } from '@seatlog/runtime';
 import { standardLog } from '@seatlog/runtime/log-output';
 import {
@@ -12,7 +13,6 @@ import {
   type LogFn,
   type Logger as PinoLogger,
 } from 'pino';
-import { requestTraceId } from '../tracing/spans.ts';
 
 export type Logger = PinoLogger;
 
@@ -28,6 +28,9 @@ export interface LoggerOptions {
 
 /** Fields whose values are never logged. Top level only, because a wildcard path would cost time on every line. */
 const SECRET_FIELDS = ['cardToken', 'authorization', 'token', 'password'];
+
+/** Only a request has one trace. A poll has records of several traces and of none, so its lines name their own. */
+export const requestTraceId = new AsyncLocalStorage<string | undefined>();
 
 export function createLogger(options: LoggerOptions): Logger {
   const settings = {

@@ -1,7 +1,8 @@
 /** https://opentelemetry.io/docs/specs/semconv/http/http-spans/ */
 import { propagation, ROOT_CONTEXT, SpanKind } from '@opentelemetry/api';
 import type { onRequestHookHandler } from 'fastify';
-import { markFailed, requestTraceId, startSpan, withSpans } from './spans.ts';
+import { requestTraceId } from '../logging/logger.ts';
+import { markFailed, startSpan, withSpans } from './spans.ts';
 
 const OPERATIONS_ROUTE = /^\/(health\/|metrics$)/;
 

@@ -23,9 +23,6 @@ export type TraceContext = Readonly<Record<string, string>>;
 /** Has no cost until the first sampled trace uses it. */
 const storage = new AsyncLocalStorage<readonly Span[]>({ defaultValue: [] });
 
-/** Only a request has one trace. A poll has records of several traces and of none, so its lines name their own. */
-export const requestTraceId = new AsyncLocalStorage<string | undefined>();
-
 export function activeSpans(): readonly Span[] {
   return storage.getStore() ?? [];
 }
