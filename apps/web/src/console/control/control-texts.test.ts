@@ -1,6 +1,6 @@
 import type { SpikeStatus } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
-import { headingOf } from './control-texts.ts';
+import { headingOf, settingsAfterExperiment } from './control-texts.ts';
 import { effectOf } from './effect-texts.ts';
 
 const mark = { id: 1, at: 10_000, type: 'setting', text: '24 partitions', lost: null, acks: [] } as const;
@@ -48,4 +48,11 @@ it('L10: names refusals in the heading until they have ended', () => {
   const room = { ...history, fault: null, spike: { state: 'selling', rate: 15 } as SpikeStatus };
   expect(headingOf(room)).toMatch(/confirm 15; 7 requests refused$/);
   expect(headingOf({ ...room, at: 40_000 })).toMatch(/confirm 15$/);
+});
+
+it('says that the topic keeps the partitions that an experiment has added', () => {
+  const after = (partitions: number) =>
+    settingsAfterExperiment({ group: { partitions: Array.from({ length: 12 }) } as never, settings: { partitions } });
+  expect(after(3)).toMatch(/keeps its 12 partitions.* uses 3 of them/);
+  expect(after(12)).toBe('Your settings are back.');
 });
