@@ -347,9 +347,15 @@ describe('the console', { tags: 'chromium' }, () => {
       await page.getByRole('group', { name: 'acks' }).getByRole('button', { name: '1' }).click();
       await page.getByText('= 3 attempts').waitFor();
       await expectAccessible(page);
+      const { operatorSecret } = system.stack.endpoints;
+      const relay = { data: { action: 'stop' }, headers: { authorization: `Bearer ${operatorSecret}` } };
+      await page.request.post(`${system.url}/api/stage/processes/outbox-relay`, relay);
       await click(page, 'Start');
       await page.getByRole('heading', { name: /^Attempt/ }).waitFor();
       expect(system.stack.process('broker-1').isRunning).toBe(false);
+      const cluster = await system.open('/cluster');
+      await cluster.getByRole('heading', { name: 'The lab has stopped the shop' }).waitFor();
+      await cluster.close();
       await page.getByText(/finished after/).waitFor({ timeout: 200_000 });
 
       const { attempts } = findRun().read();
@@ -374,6 +380,7 @@ describe('the console', { tags: 'chromium' }, () => {
       await page.getByRole('link', { name: 'Open the report' }).click();
       await page.getByRole('heading', { name: /with acks=1, and none with acks=all/ }).waitFor();
       await expect.poll(() => system.stack.isOnSale('spring-gala')).toBe(true);
+      expect(system.stack.process('outbox-relay').isRunning).toBe(false);
     });
   });
 });

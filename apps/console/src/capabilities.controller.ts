@@ -28,9 +28,9 @@ export class CapabilitiesController {
       () => null,
       (error: unknown) => `The database is not available: ${errorMessage(error)}`,
     );
-    const [sale, stage] = await Promise.all([
+    const [sale, { reason: stage, isSuspended }] = await Promise.all([
       ping ?? 'This console shows only a cluster.',
-      this.stage.unavailableReason(),
+      this.stage.availability(),
     ]);
     const brokerHttp = this.cluster.hasBrokerHttp ? null : PROTOCOL_ONLY;
     const records = this.replicas.unavailableReason();
@@ -40,6 +40,7 @@ export class CapabilitiesController {
       clusterOnly: this.catalogue === undefined,
       sale: sale === null,
       stage: stage === null,
+      suspended: isSuspended,
       brokerHttp: brokerHttp === null,
       records: records === null,
       reasons: Object.fromEntries(reasons),

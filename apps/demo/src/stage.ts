@@ -54,6 +54,8 @@ export class Stage implements AsyncDisposable {
   #attached: StagedSystem | null = null;
   #errors: LastErrors | null = null;
   #suspendedGhostBuyers: Settings | null = null;
+  /** Those that the lab has stopped. The others were off before, and stay off. */
+  #suspendedProcesses: readonly StagedProcess[] = [];
 
   private constructor({ key, runsLab = true }: StageOptions) {
     this.#server = new ControlServer(key);
@@ -87,6 +89,7 @@ export class Stage implements AsyncDisposable {
     routes.get('/processes', () =>
       this.#processes.map((process) => ({
         ...this.#statusOf(process),
+        ...(this.#suspendedGhostBuyers !== null && { isSuspended: true }),
         lastError: this.#errors?.of(process.status.name),
       })),
     );
@@ -161,12 +164,13 @@ export class Stage implements AsyncDisposable {
    */
   async #suspend(): Promise<void> {
     const { ghostBuyers, controlRoom } = this.#system;
-    const processes = this.#processes;
     this.#suspendedGhostBuyers = ghostBuyers.settings;
-    await controlRoom?.act({ action: 'stop-spike' });
+    await controlRoom?.suspend();
     // A guided experiment has just restored them.
     this.#suspendedGhostBuyers = ghostBuyers.settings;
     ghostBuyers.configure({ perMinute: 0 });
+    const processes = this.#processes;
+    this.#suspendedProcesses = processes.filter(({ status }) => !['down', 'stopping'].includes(status.state));
     for (const names of [/^booking-api/, /^(?!broker-|postgres|redis)/, /^broker-/]) {
       await Promise.all(processes.filter(({ status }) => names.test(status.name)).map((process) => process.stop()));
     }
@@ -174,7 +178,8 @@ export class Stage implements AsyncDisposable {
 
   #resume(): void {
     if (this.#suspendedGhostBuyers === null) return;
-    for (const process of this.#processes) process.start();
+    for (const process of this.#suspendedProcesses) process.start();
+    this.#system.controlRoom?.resume();
     this.#system.ghostBuyers.configure(this.#suspendedGhostBuyers);
     this.#suspendedGhostBuyers = null;
   }

@@ -18,9 +18,12 @@ export class StageService {
     private readonly configuration: Pick<Configuration, 'STAGE_URL' | 'STAGE_KEY' | 'OPERATOR_SECRET'>,
   ) {}
 
-  /** Returns why the stage cannot be used, or null if it can. */
-  unavailableReason(): Promise<string | null> {
-    return this.processes().then(() => null, errorMessage);
+  /** `reason` says why the stage cannot be used, and is null if it can. */
+  availability(): Promise<{ readonly reason: string | null; readonly isSuspended: boolean }> {
+    return this.processes().then(
+      (processes) => ({ reason: null, isSuspended: processes.some(({ isSuspended }) => isSuspended) }),
+      (error: unknown) => ({ reason: errorMessage(error), isSuspended: false }),
+    );
   }
 
   /** The losses are those of one event, or of all. Nothing is known without a stage. */

@@ -25,6 +25,7 @@ import type { StagedProcess, StagedShop } from '../staged-process.ts';
 import { ExperimentRun, SPIKE_SECONDS } from './experiment-run.ts';
 import { closeExperimentSales, openExperimentSale } from './experiment-sale.ts';
 import { EXPERIMENTS } from './experiments.ts';
+import { KeptSettings } from './kept-settings.ts';
 import { LeaderFaults } from './leader-faults.ts';
 import { RecordedSale } from './recorded-sale.ts';
 import { ReplicaReader } from './replica-reader.ts';
@@ -60,6 +61,7 @@ export class ControlRoom implements AsyncDisposable {
   readonly #record: RecordedSale;
   readonly #group: WorkerGroupReader;
   readonly #replicas: ReplicaReader;
+  readonly #kept = new KeptSettings();
   readonly #closing = new AbortController();
   #spike: Spike | null = null;
   #experiment: ExperimentRun | null = null;
@@ -95,6 +97,7 @@ export class ControlRoom implements AsyncDisposable {
     void this.#repeat(INTERVAL_MS / 2, async () => isWatched() && this.#group.refresh());
     void this.#repeat(INTERVAL_MS, async () => isWatched() && this.#readSettings());
     void this.#repeat(INTERVAL_MS / 2, async () => this.#showsReplicas && this.#replicas.refresh());
+    void this.#repeat(INTERVAL_MS / 2, () => this.#kept.restore((settings) => this.#change(settings)));
     void Promise.allSettled([this.#readSettings(), closeExperimentSales(this.#database)]);
   }
 
@@ -154,6 +157,17 @@ export class ControlRoom implements AsyncDisposable {
       case 'hold-and-kill':
         return this.#faults.killLeader(request.action === 'hold-and-kill', this.#settings.partitions);
     }
+  }
+
+  /** Call it before the lab stops the services. */
+  async suspend(): Promise<void> {
+    await this.act({ action: 'stop-spike' });
+    await this.#changing;
+    this.#kept.keep(await this.#controls.read());
+  }
+
+  resume(): void {
+    this.#kept.release();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

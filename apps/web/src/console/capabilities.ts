@@ -12,14 +12,14 @@ export const capabilities = signal<Capabilities | null>(null);
 export const refusal = signal<Failure | null>(null);
 
 export async function watchCapabilities(): Promise<never> {
-  secret.subscribe(() => void load());
+  secret.subscribe(() => void loadCapabilities());
   for (;;) {
     await pause(INTERVAL_MS);
-    if (!document.hidden || capabilities.peek() === null) await load();
+    if (!document.hidden || capabilities.peek() === null) await loadCapabilities();
   }
 }
 
-async function load(): Promise<void> {
+export async function loadCapabilities(): Promise<void> {
   const reply = await sendRequest<Capabilities>('/api/capabilities');
   if (reply.ok) capabilities.value = reply.value;
   refusal.value = !reply.ok && [401, 403].includes(reply.status) ? reply : null;

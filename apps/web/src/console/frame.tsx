@@ -1,13 +1,14 @@
 import type { ComponentChildren } from 'preact';
 import { useLocation } from 'preact-iso/router';
+import { useEffect } from 'preact/hooks';
 import { AuditStrip } from './back-office/audit-strip.tsx';
 import { WhereTheLinkIs } from '../page/secret-form.tsx';
 import { secret } from '../page/secret.ts';
 import mark from '../theme/mark.svg';
 import { ThemeSwitch } from '../theme/theme-switch.tsx';
-import { capabilities, refusal } from './capabilities.ts';
+import { capabilities, loadCapabilities, refusal } from './capabilities.ts';
 import styles from './frame.module.css';
-import { Loading } from './page.tsx';
+import { Loading, Page } from './page.tsx';
 
 const CLUSTER = [
   { path: '/cluster', name: 'Cluster' },
@@ -27,6 +28,9 @@ const SECTIONS = [
   [{ path: '/walk', name: 'How it works' }],
 ];
 
+/** These pages would report the stopped processes as faults, and offer to start them. */
+const LIVE_PAGES = /^\/(sale$|control|cluster|topics|groups|walk\/(?!overview))/;
+
 /** What all pages of the console have in common. */
 export function Frame({ children }: { readonly children: ComponentChildren }) {
   const location = useLocation();
@@ -34,6 +38,11 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
   const isOpen = ({ path }: { readonly path: string }): boolean => location.path.startsWith(path);
   const sections = hasSale ? SECTIONS : CLUSTER.map((page) => [page]);
   const pages = sections.find((section) => section.some(isOpen)) ?? [];
+  const isLive = LIVE_PAGES.test(location.path);
+  const isStopped = isLive && capabilities.value?.suspended === true;
+  // The visitor may have started a run since the last poll.
+  useEffect(() => void (isLive && capabilities.peek() !== null && loadCapabilities()), [isLive]);
+  const content = isStopped ? <StoppedByLab /> : children;
   return (
     <>
       <header class={styles['top']}>
@@ -74,9 +83,25 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
             ))}
           </nav>
         )}
-        {refusal.value === null ? children : <Loading failure={refusal.value} />}
+        {refusal.value === null ? content : <Loading failure={refusal.value} />}
       </main>
-      {hasSale && refusal.value === null && <AuditStrip />}
+      {hasSale && refusal.value === null && !isStopped && <AuditStrip />}
     </>
+  );
+}
+
+function StoppedByLab() {
+  return (
+    <Page
+      title="Stopped by the lab"
+      heading="The lab has stopped the shop for its run"
+      lead="A run has brokers of its own, and the shop would distort its figures. The shop starts again with your settings when the run has ended."
+    >
+      <p>
+        <a class="button" href="/lab">
+          Open the lab
+        </a>
+      </p>
+    </Page>
   );
 }

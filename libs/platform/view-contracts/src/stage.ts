@@ -8,6 +8,8 @@ export interface StageProcess {
   /** Of the latest run. 0 if it is not known. */
   readonly pid: number;
   readonly state: 'running' | 'paused' | 'starting' | 'stopping' | 'down';
+  /** Set while a run of the lab has stopped the shop. */
+  readonly isSuspended?: true;
   /** Only brokers have one. */
   readonly logDirectory?: string;
   /** Only containers have one. The stage cannot read their logs, so they have no `lastError`. */

@@ -71,6 +71,8 @@ export const capabilitiesSchema = z.object({
   clusterOnly: z.boolean(),
   sale: z.boolean(),
   stage: z.boolean(),
+  /** A run of the lab has stopped the shop and its brokers. */
+  suspended: z.boolean(),
   /** The brokers report their events. Otherwise the console polls through Kafka's protocol. */
   brokerHttp: z.boolean(),
   /** The files of each replica can be read. */
