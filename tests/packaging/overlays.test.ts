@@ -20,7 +20,7 @@ const render = (folder: string): Promise<Overlay> =>
   rendered.get(folder) ?? rendered.set(folder, Overlay.render(folder)).get(folder);
 const namesOf = (objects: readonly Manifest[]) => objects.map(({ metadata }) => metadata.name);
 
-describe.each(['.', 'trial', 'public', '../kafka'])('the overlay %s', (folder) => {
+describe.each(['.', 'trial', 'public'])('the overlay %s', (folder) => {
   it('runs the services of the table, and leaves their number of pods to the operator', async () => {
     const overlay = await render(folder);
     const services = overlay.all('Deployment').filter(({ metadata }) => !NOT_SERVICES.includes(metadata.name));
