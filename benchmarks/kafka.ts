@@ -1,8 +1,10 @@
 /**
  * Compares three brokers with three nodes of Apache Kafka, with Kafka's own perf tools.
  *
- * The topic has six partitions with three replicas, and both systems acknowledge from the page cache. They take turns,
- * in alternating order, and so get the same number of rounds under the same noise. Each row warms up until Kafka has
+ * The topic has six partitions with three replicas. Both systems acknowledge from the page cache, except in the rows with
+ * `synced`. The rows with `single` send 2,000 records of 100 bytes per second, with `linger.ms=0`.
+ *
+ * The systems take turns, and so get the same number of rounds under the same noise. Each row warms up until Kafka has
  * stopped getting faster, but for at most `--max-warm-up` rounds. The report has the best round of each system, which may
  * be one of the warm-up, and the medians of the later rounds with the share of Kafka's compilers in their CPU time.
  * CPU time and memory are sums of three brokers. At the maximum rate, the p99 is mostly the producer's own queue.

@@ -34,6 +34,7 @@ export class Contender {
   #topics = 0;
   #topicBytes = 0;
   #filledWith = 0;
+  #isSynced = false;
 
   constructor(cluster: Cluster, tools: KafkaTools, folder: string) {
     this.#cluster = cluster;
@@ -69,9 +70,10 @@ export class Contender {
   }
 
   async measure(workload: Workload): Promise<Round> {
+    const { isSynced = false } = workload;
     const isFull = workload.producer !== undefined && this.#topicBytes + writtenBytes(workload) > MAX_TOPIC_BYTES;
     if (workload.isFirstRead === true) await this.#fill(workload);
-    else if (isFull) await this.#replaceTopic();
+    else if (isFull || this.#isSynced !== isSynced) await this.#replaceTopic(isSynced);
     const { processIds } = this.#cluster;
     const compilers = (): number => cpuMsOf(processIds, /^C[12] Compiler/);
     const before = cpuMsOf(processIds);
@@ -93,14 +95,16 @@ export class Contender {
     return runWorkload(workload, { tools: this.#tools, bootstrap, topic: this.#topic, folder: this.#folder });
   }
 
-  #replaceTopic(): Promise<void> {
+  #replaceTopic(isSynced = false): Promise<void> {
     return this.#withClient(async (client) => {
       const admin = client.admin();
       if (this.#topics > 0) await admin.deleteTopics([this.#topic]);
       this.#topics += 1;
       this.#topicBytes = 0;
       this.#filledWith = 0;
-      const topic = { name: this.#topic, partitions: PARTITIONS, replicationFactor: NODES };
+      this.#isSynced = isSynced;
+      const configs = isSynced ? { 'flush.messages': '1' } : {};
+      const topic = { name: this.#topic, partitions: PARTITIONS, replicationFactor: NODES, configs };
       await until(`${this.#cluster.name} creates a topic`, () => admin.createTopics([topic]).then(() => true), {
         intervalMs: 500,
       });

@@ -12,6 +12,8 @@ export interface Workload {
   readonly recordBytes: number;
   /** Options of the producer. Without them, the row consumes. */
   readonly producer?: readonly string[];
+  /** Writes to a topic with `flush.messages=1`. */
+  readonly isSynced?: boolean;
   /** Reads with kcat instead of Kafka's tool. */
   readonly usesKcat?: boolean;
   /** Reads a new topic in each round. */
@@ -19,9 +21,18 @@ export interface Workload {
 }
 
 const UNTHROTTLED = ['--throughput', '-1', '--command-property'];
+/** What a ticket shop sends: small records that do not wait for others. */
+const SINGLE_RECORDS = {
+  records: 4000,
+  recordBytes: 100,
+  producer: ['--throughput', '2000', '--command-property', 'acks=all', 'linger.ms=0'],
+} as const;
 
 export const WORKLOADS = {
   'acks-all': { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all'] },
+  synced: { records: 20_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all'], isSynced: true },
+  single: SINGLE_RECORDS,
+  'single-synced': { ...SINGLE_RECORDS, isSynced: true },
   'acks-1': { records: 300_000, recordBytes: 100, producer: [...UNTHROTTLED, 'acks=1'] },
   lz4: { records: 50_000, recordBytes: 1024, producer: [...UNTHROTTLED, 'acks=all', 'compression.type=lz4'] },
   transactions: {
