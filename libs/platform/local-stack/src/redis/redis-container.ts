@@ -26,8 +26,9 @@ export interface ContainerNetwork {
 interface ServerOptions {
   /** Arguments of redis-server. */
   readonly args: readonly string[];
-  /** Mounted at the same path. */
+  /** Both are mounted at the same path. */
   readonly folder: string;
+  readonly passwordFile: string;
   readonly port: number;
   readonly network?: ContainerNetwork | undefined;
 }
@@ -67,10 +68,11 @@ export class RedisContainers {
     return undefined;
   }
 
-  server({ args, folder, port, network }: ServerOptions): ContainerProcess {
+  server({ args, folder, passwordFile, port, network }: ServerOptions): ContainerProcess {
     const options = [
       ...(network === undefined ? [publish(port)] : [`--network=container:${network.name}`]),
       `--volume=${folder}:${folder}`,
+      `--volume=${passwordFile}:${passwordFile}:ro`,
       // SELinux would deny access to the folder.
       '--security-opt=label=disable',
       // The files must belong to this user. With a rootless engine, that is the container's root.

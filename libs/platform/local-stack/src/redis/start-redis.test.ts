@@ -39,7 +39,8 @@ describe('startRedis', () => {
     expect(await pingRedis(server.url)).toBe('PONG');
     await expect(pingRedis(`redis://127.0.0.1:${server.port}`)).rejects.toThrow('NOAUTH');
     expect(commandLineOf(server.process.pid) + server.process.logTail()).not.toContain('of-the-owner');
-    expect(statSync(join(dataDirectory, 'redis')).mode & 0o077).toBe(0);
+    for (const name of ['redis', 'redis-password.conf'])
+      expect(statSync(join(dataDirectory, name)).mode & 0o077).toBe(0);
   });
 
   it('keeps no data if durability is disabled, and has the requested number of databases', async () => {

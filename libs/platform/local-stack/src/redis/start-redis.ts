@@ -54,8 +54,8 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
   // Redis creates its files with the usual umask.
   chmodSync(folder, 0o700);
   await endOrphans(dataDirectory, 'redis');
-  // Other users can read a command line.
-  const passwordFile = join(folder, 'password.conf');
+  // Other users can read a command line. The file is outside the folder, so that Redis also restarts without its data.
+  const passwordFile = join(dataDirectory, 'redis-password.conf');
   writeFileSync(passwordFile, `requirepass ${JSON.stringify(password)}\n`, { mode: 0o600 });
   const port = await portOrFree(options.port, 'Redis');
   const settings: Readonly<Record<string, string | number>> = {
@@ -78,7 +78,7 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
   const args = [passwordFile, ...Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)])];
   const child = new StackProcess({
     name: 'redis',
-    ...(program.container?.server({ args, folder, port, network: options.network }) ?? {
+    ...(program.container?.server({ args, folder, passwordFile, port, network: options.network }) ?? {
       ...onMachine(machine, program.command, args),
       environment: { PATH: process.env['PATH'], LC_ALL: 'C', LD_LIBRARY_PATH: program.libraryPath },
     }),
