@@ -13,4 +13,4 @@
 export { DEFAULT_EVENTS, simulate, type SimulationOptions, type SimulationResult } from './simulation.ts';
 export { ScenarioCluster } from './scenario-cluster.ts';
 export { CompactionModel } from '@seatlog/commit-log/testing';
-export { drawProfile, type SimulationProfile } from './profile.ts';
+export { drawProfile } from './profile.ts';

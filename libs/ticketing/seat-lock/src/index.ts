@@ -13,4 +13,4 @@ export { PendingContacts } from './pending-contacts.ts';
 export { SeatLockError } from './seat-lock-error.ts';
 export { SentMails } from './sent-mails.ts';
 export type { SeatState } from './seat-value.ts';
-export type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit, Prices, TakenSeat } from './types.ts';
+export type { AcquireRequest, AcquireResult, Attempt, LimitedHolder, OverLimit, Prices } from './types.ts';

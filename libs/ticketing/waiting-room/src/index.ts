@@ -1,4 +1,4 @@
-export { admissionCount, maxHoldMs, nextRound } from './admission/admission.ts';
+export { maxHoldMs, nextRound } from './admission/admission.ts';
 export { nextTransition } from './calendar/calendar.ts';
 export {
   areOrdersFailing,
@@ -13,11 +13,11 @@ export {
 } from './calendar/crowd.ts';
 export { SEATS_PER_BUYER, type SeatCounts } from './admission/seat-supply.ts';
 export { loadReport, type ApiReadings } from './pace/load-report.ts';
-export { Pace, ROUND_MS, UNKNOWN_STRENGTH } from './pace/pace.ts';
+export { ROUND_MS, UNKNOWN_STRENGTH } from './pace/pace.ts';
 export { speedOfWorkers, WorkerSpeed } from './pace/worker-speed.ts';
 export { SHOPPING_MS } from './pace/purchases.ts';
-export { pollDelayMs, pollSchedule } from './poll-schedule.ts';
-export { MAX_PLACES, type Queue } from './queue/queue.ts';
+export { pollSchedule } from './poll-schedule.ts';
+export type { Queue } from './queue/queue.ts';
 export type { Room } from './room.ts';
 export { Rooms } from './rooms.ts';
 export { mayOpenQueue, periodOf } from './calendar/sale-period.ts';

@@ -29,7 +29,7 @@ export const TURN_MS = 600_000;
 export const NO_SHOW_MS = 30_000;
 /** A queue of this age closes in its next calm moment, even with a setting, so that its records can be deleted. */
 export const OLD_QUEUE_MS = 12 * 3_600_000;
-export const MAX_PLACES = 2_000_000;
+const MAX_PLACES = 2_000_000;
 const ADMISSION_RATE_WINDOW_MS = 60_000;
 
 /** `selling` includes pauses, and the time in which the last seats are in baskets. */
