@@ -35,7 +35,7 @@ describe('the console states only what is true', { tags: 'chromium' }, () => {
     const times = await timesOf(page);
     expect(await timesOf(ticket)).toEqual(times);
     const [placed, authorized, accepted, confirmed] = times;
-    expect(Math.max(placed, authorized, accepted)).toBeLessThan(Math.min(resumedAt, confirmed));
+    expect(Math.max(placed!, authorized!, accepted!)).toBeLessThan(Math.min(resumedAt, confirmed!));
     await expectAccessible(page);
     await expectAccessible(ticket);
 

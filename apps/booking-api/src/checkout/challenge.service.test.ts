@@ -107,7 +107,7 @@ it('P7: lets only its session resume an order, at its event', async () => {
     await expect(service.resume(session, event, id, 'abandon')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect([await store.openOrders('ann', 'gala'), await store.openOrders('ann', 'jazz')]).toEqual([['o'], []]);
   expect(await service.resume('ann', 'gala', 'o', 'abandon')).toBe('accepted');
-  expect(placeOrder.mock.calls).toMatchObject([[{ name: 'Ann', resumption: 'abandon' }]]);
+  expect(placeOrder.mock.calls).toMatchObject([[{ sessionId: 'ann', resumption: 'abandon' }]]);
   expect(await store.openOrders('ann', 'gala')).toEqual([]);
 });
 
@@ -140,7 +140,7 @@ it("P17: keeps the attempt's first command, and does not mix up the attempts of 
   const slow = await store.open(order({ type: 'joined', attempt: { token: 'b' } }), null, true);
   const retry = order({ challenge: slow, attempt: { token: 'b' }, request: { command: { name: 'Bob' } } });
   const next = await store.open(retry, ACTION, false);
-  expect([next.command, next.hadOtherCard]).toEqual([{ sessionId: 'ann', name: 'Ann' }, true]);
+  expect([next.command, next.hadOtherCard]).toEqual([{ sessionId: 'ann', hasEmail: false }, true]);
   await store.end(challenge, { body: 'of the first attempt' });
   const ofAttempt = (token: string) => store.ofAttempt({ orderId: 'o', token } as never);
   expect([await ofAttempt('a'), await ofAttempt('b'), challenge.hadOtherCard]).toEqual([null, next, false]);

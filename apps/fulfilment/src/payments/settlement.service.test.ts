@@ -97,7 +97,10 @@ it('T15, T20: moves no money during a replay, and reports that', async () => {
   isCurrent.mockResolvedValue(true);
   service.wake();
   await pass(100);
-  expect([stored, report.mock.calls]).toMatchObject([['c0'], [[payment, { payment: { status: 'CANCELLED' } }]]]);
+  expect([stored, report.mock.calls]).toMatchObject([
+    ['c0'],
+    [[payment, { payment: { status: 'CANCELLED' } }, undefined]],
+  ]);
   await pass(100_000);
   expect([stored, stalls('payment steps')]).toEqual([['c0'], []]);
 });
