@@ -34,7 +34,7 @@ it('L19 a worker at half the rate leaves half of the orders in the backlog', () 
 
 it('L19 a frozen worker is a stall, and its seconds have no time to confirmation', () => {
   const { figures, timeline } = measure((acceptedAt) => (acceptedAt < 1000 ? acceptedAt + 20 : 31_000));
-  expect(figures).toMatchObject({ stallMs: 29_990, maxBacklog: 80, backlogGrowthShare: expect.closeTo(1, 1) });
+  expect(figures).toMatchObject({ stallMs: 29_990, maxBacklog: 80, backlogGrowthShare: 80 / 90 });
   expect(timeline[20]).toEqual({ second: 21, confirmed: 0, backlog: 80, longestMs: null });
 });
 

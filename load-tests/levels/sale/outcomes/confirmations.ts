@@ -152,7 +152,8 @@ export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Pe
   const endsAt = beganAt + sellingMs;
   const atEnd = waits.filter(({ from, to }) => from <= endsAt && to >= endsAt).length;
   if (Math.min(last, atEnd) <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
-  return Math.min(1, Math.max(0, (last - first) / ((2 / 3) * waits.length)));
+  // The middles of the two thirds are two thirds apart. A backlog that began late has not grown at that rate all the time.
+  return Math.min(maxBacklogOf(waits), Math.max(0, (last - first) / (2 / 3))) / waits.length;
 }
 
 function timelineOf(
