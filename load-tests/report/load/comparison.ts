@@ -121,14 +121,15 @@ export function listVerdict({ smallestKeptUp, values, ratios }: Comparison, test
     const test = tests.find((one) => one.value === value && one.repeat === repeat);
     return test && test.outcome !== 'passed' ? `With ${value}: ${test.verdict.join(' ')}` : [];
   });
+  const repeats = values.some((value) => value.tests > 1) ? ' in all its tests' : '';
   const rule = `with less than ${formatPercent(MAX_FAILED_SHARE)} of the buyers failing`;
   const size =
     smallestKeptUp === undefined
       ? []
       : [
           smallestKeptUp
-            ? `${smallestKeptUp} is the smallest value that kept up, ${rule}.`
-            : `No value kept up ${rule}.`,
+            ? `${smallestKeptUp} is the smallest value that kept up${repeats}, ${rule}.`
+            : `No value kept up${repeats} ${rule}.`,
         ];
   const disturbed = tests.filter(({ disturbances }) => disturbances.length > 0).length;
   return [

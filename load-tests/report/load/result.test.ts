@@ -107,6 +107,14 @@ describe('a list', () => {
     expect(verdictOf(syntheticList({ workers: [1, 2] }, () => sale(0.5)))).toMatch(/^0 ! No value kept up/);
   });
 
+  it('says that a value must keep up in each of its repeats', () => {
+    const { plan, attempts } = syntheticList({ workers: [1, 2] }, () => sale(0));
+    const behind = attempts.map((one) => ({ ...one, ...sale(0.5), round: 2 }));
+    expect(verdictOf({ plan, attempts: [...attempts, ...behind], capacities: [] })).toMatch(
+      /No value kept up in all its tests/,
+    );
+  });
+
   it('does not count a value whose shop turned its buyers away', () => {
     const figures = { backlogGrowthShare: 0, failedBuyers: 5000 };
     const run = syntheticList({ partitions: [1, 2] }, ({ partitions }) => sale(0, partitions === 1 ? { figures } : {}));
