@@ -262,7 +262,9 @@ function judge(
     ];
   const open = having('undecided').map(({ label }) => label);
   if (open.length > 0) return ['undecided', `Undecided: the interval does not rule out a worse ${listOf(open, 'or')}.`];
-  return ['not-worse', 'The later test has no new failure, and is not worse than allowed.'];
+  const unjudged = having(null).map(({ label }) => label);
+  const exception = unjudged.length > 0 ? ` The interval does not decide the ${listOf(unjudged, 'or')}.` : '';
+  return ['not-worse', `The later test has no new failure, and no figure was found worse than allowed.${exception}`];
 }
 
 export function terminalLoadComparison(comparison: LoadComparison, isResultLast = false): string {

@@ -152,12 +152,16 @@ describe('a list', () => {
 describe('L20 load compare', () => {
   const latencies = (...all: number[]) => all.map((ms) => withLatency(ms));
   const thrice = (attempt: Partial<Attempt>) => [attempt, attempt, attempt];
+  const withP99 = (p99: number): Partial<Attempt> => ({
+    latencyMs: { fromSchedule: { ...withLatency(10).latencyMs!.fromSchedule!, p99 } },
+  });
   const hall = { seats: 12, freeSeats: 12, checksum: 'a' };
 
   it.each<[Partial<Attempt>[], Partial<Attempt>[], number, RegExp]>([
     [latencies(12), latencies(60), 2, /^Undecided: an interval needs at least 3 tests/],
     [latencies(10, 30, 50), latencies(55, 60, 140), 2, /^Undecided: .* rule out a worse p50/],
     [latencies(10, 12, 14), latencies(58, 60, 63), 99, /worse: p50/],
+    [thrice(withP99(20)), [20, 300, 900].map(withP99), 0, /The interval does not decide the p99 to the response\./],
     [[{}], [lost], 1, /new failure\. 2 accepted orders were lost/],
     [[fans({ pageP99Ms: 1900 })], [fans({ pageP99Ms: 2100 })], 99, /^Only the later test missed a threshold: p99 of/],
     [[{ hall }], [{ hall: { seats: 120, freeSeats: 120, checksum: 'b' } }], 2, /differ: hall 12 seats → 120 seats\.$/],
