@@ -67,18 +67,20 @@ export function buyersText({ profile, crowd, patience }: Settings): string {
   return `Buyers: profile ${profile}, ${kind}.${connections}`;
 }
 
-function shopText(target: string | undefined, settings: Settings, { shop }: Attempt): string {
+function shopText(target: string | undefined, settings: Settings, { shop, members }: Attempt): string {
   if (target !== undefined) {
     const acks = shop?.acks.length ? `acks=${shop.acks.join(', then ')}` : 'acks unknown';
     return `Shop: ${target}, ${acks}, ${shop?.partitions ? plural(shop.partitions, 'partition') : 'partitions unknown'}.`;
   }
+  // With `BROKERS`, the shop has brokers that the settings do not describe.
+  const brokers = Math.max(settings.brokers, members?.brokers.length ?? 0);
   const parts = [
     `acks=${settings.acks}`,
     settings.brokers > 1 && `min.insync.replicas=${settings['min-isr']}`,
     plural(settings.partitions, 'partition'),
     plural(settings.workers, 'worker'),
     plural(settings.apis, 'API'),
-    plural(settings.brokers, 'broker'),
+    plural(brokers, 'broker'),
   ];
   return `Shop: a temporary one, which began with ${present(parts).join(', ')}.`;
 }

@@ -69,8 +69,8 @@ export function countSentence({ orders: { accepted, confirmed, lost, soldTwice }
 }
 
 function buyerSentence({ figures: { buyers = 0, failedBuyers = 0, failed = 0 }, rehearsal }: Facts): string {
-  const requests = failed > 0 ? `, and ${plural(failed, 'request')}` : '';
-  return `${formatNumber(failedBuyers)} of ${plural(buyers, rehearsal ? 'fan' : 'buyer')} failed${requests}.`;
+  const requests = failed > 0 ? ` ${plural(failed, 'request')} failed.` : '';
+  return `${formatNumber(failedBuyers)} of ${plural(buyers, rehearsal ? 'fan' : 'buyer')} failed.${requests}`;
 }
 
 /** A default threshold is among them only if it was missed. */
