@@ -11,6 +11,7 @@ export type { Plan } from './engine/plan/plan.ts';
 export {
   defaultSettings,
   type SettingDefinition,
+  MAX_OFFERED_RATE,
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';

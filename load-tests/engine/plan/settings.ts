@@ -35,6 +35,7 @@ export interface SettingDefinition<Value = SettingValue> {
 type Values<Value> = Omit<SettingDefinition<Value>, 'levels' | 'description'>;
 
 const MAX_TEXT_LENGTH = 500;
+export const MAX_OFFERED_RATE = 5_000_000;
 
 /** The first choice is the default. */
 function oneOf<const Value extends string>(...choices: [Value, ...Value[]]): Values<Value> {
@@ -115,8 +116,10 @@ export const settingDefinitions = {
 
   rate: setting<number | 'auto' | 'max'>(UNDER_LOAD, 'records or buyers per second', {
     parse: (text) =>
-      /^\W*[a-z]/i.test(text) ? parseChoice(text, ['auto', 'max']) : parseNumber(text, { min: 0, max: 5_000_000 }),
-    accepts: 'auto, max or a number up to 5000000',
+      /^\W*[a-z]/i.test(text)
+        ? parseChoice(text, ['auto', 'max'])
+        : parseNumber(text, { min: 0, max: MAX_OFFERED_RATE }),
+    accepts: `auto, max or a number up to ${MAX_OFFERED_RATE}`,
     default: 'auto',
   }),
   'record-bytes': setting(BROKER, 'size of a value', bytes(1024, 24, 500_000)),

@@ -63,6 +63,7 @@ it.each([
   ['--rate 5 --seconds 2 --key seat,zipf', '--key must be one of seat'],
   ['--rate 0,5 --seconds 2', '0,5'],
   ['--target http://127.0.0.1:1 --rate max --seconds 2', '--rate must be a number above 0'],
+  ['--rate 1e9', 'above 0 and up to 5000000'],
   ['--rate 0.1 --duration 2s', 'no buyer would arrive'],
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],

@@ -13,6 +13,7 @@ import {
   type LoadPlan,
   loadReaders,
   MAX_LATE_START_MS,
+  MAX_OFFERED_RATE,
   parseInstant,
   parseMatrix,
   parseShard,
@@ -259,7 +260,7 @@ function listsOf(options: LoadOptions): Record<string, string[]> {
     else {
       const expected =
         {
-          rate: 'a number above 0, such as 500 or 0.5',
+          rate: `a number above 0 and up to ${MAX_OFFERED_RATE}, such as 500 or 0.5`,
           pace: `find or ${accepts}`,
           key: `one of ${partitionKeyTypes.join(', ')}`,
         }[name] ?? accepts;
