@@ -21,7 +21,6 @@ const labLayers = {
   engine: [],
   levels: ['engine'],
   report: ['engine'],
-  'capacity-planner': ['engine', 'levels', 'lab'],
   server: ['engine', 'levels', 'report', 'lab'],
 };
 
