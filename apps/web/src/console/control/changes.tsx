@@ -50,7 +50,7 @@ export function LostOrders({ room: { lost, lostCount, events } }: { readonly roo
       <p class="quiet">
         {lostCount === 0
           ? 'An order of a spike appears here if the shop has accepted it, but the log does not have it. An order that waits in the log is not lost.'
-          : 'The shop accepted them, but no surviving broker has them, so these buyers get no ticket. Only confirmed orders are charged, and the reconciliation releases reserved money after 30 minutes.'}
+          : 'The shop accepted them, but no surviving broker has them, so these buyers get no ticket. Only confirmed orders are charged, and the workers release reserved money after about half a minute.'}
       </p>
       {lostCount > 0 && (
         <Table label="Lost orders" columns={['accepted', 'acks', 'event', 'seat', 'money', 'order']}>
