@@ -51,7 +51,7 @@ export function testSections(test: TestResult, maxRows: number): Section[] {
     {
       title: 'Where the time went',
       guide:
-        'The way of an order, from its buyer to its confirmation. The division between the last two stages is an estimate.',
+        'The way of an order, from its buyer to its confirmation. A typical order is the mean of the fifth of the orders around the median. The division between the last two stages is an estimate.',
       style: 'stages',
       table: stageTable(test.stages),
       notes: largestStages(test.stages),
@@ -85,7 +85,7 @@ function factsOf(test: TestResult): Fact[] {
     'workersInDatabase' in figures && [
       'In PostgreSQL',
       `${(figures['workersInDatabase'] ?? 0).toFixed(2)} workers`,
-      `on average; longest query seen ${value('longestQueryMs')}`,
+      `on average${figures['longestQueryMs'] ? `; longest query seen ${value('longestQueryMs')}` : ''}`,
     ],
     Boolean(figures['limitedPayments']) && ['Provider', value('limitedPayments'), 'payments met its rate limit'],
     ['Failed buyers', value('failedBuyers'), otherBuyers(figures)],
@@ -180,7 +180,7 @@ function memberSections({ workers, partitions, brokers, apis, processes }: TestR
     },
     {
       title: 'Brokers',
-      guide: `The test sends each of several brokers a probe a few times a second, which needs no other broker. A broker is behind if it alone lacks records then. ${TWO_TIMES} ${CPU}`,
+      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. A broker is behind if it alone lacks records then. ${TWO_TIMES} ${CPU}`,
       table: [
         ['broker', 'led records', 'acknowledged (typical / slow)', 'probe (typical / slow)', 'behind', ...cpu],
         ...brokers.map(({ name, share, acknowledgement, response, behindShare }) => [
