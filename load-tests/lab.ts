@@ -31,7 +31,10 @@ const levels: Readonly<Record<LevelName, Level>> = {
   derived: derivedLevel,
 };
 
+/** Throws a `CommandError` for the level of a stored run that can no longer be measured. */
 export function levelOf(name: LevelName): Level {
+  if (!Object.hasOwn(levels, name))
+    throw new CommandError(`The level ${name} cannot be measured. Use seatlog lab show to see the run.`);
   return levels[name];
 }
 
