@@ -21,6 +21,8 @@ const ABOUT_THE_SHOP = [
   /\bsender\b|\bfrom address|send ?as|not verified|not authorized to perform/i,
   // The server is full, shutting down or misconfigured. 4.3.0 can also be a failed lookup of one recipient.
   /^4\d\d[ -]4\.3\.[125]\b|\bqueue file write error/,
+  // Some servers also postpone one domain with 421, so only the words of a shutdown count.
+  /^421\b.*\b(?:service (?:not |un)available|closing|shutting down|system problem)/i,
   // A quota of the shop's account. That of a recipient's mailbox has other words.
   /(?:sending|relay|submission|daily|hourly|monthly)[ \w]{0,20}(?:limit|quota)|sending (?:rate|paused|suspended)|\bthrottl/i,
   /\bauth(?:enticat\w+)?\b|\bclient host\b|\bhelo\b/i,
