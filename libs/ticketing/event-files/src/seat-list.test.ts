@@ -43,6 +43,11 @@ describe('a seat list', () => {
     expect(parse(csv, 'prices: { Hall: 5 }').hall.seats.map(({ seatLabel }) => seatLabel)).toEqual(labels);
   });
 
+  it('prefers the plain headings to those of a database', () => {
+    const { hall } = parse('zone,seat_section,row,seat_row,seat,price\nPit,7,A,1,2,5');
+    expect(hall.seats).toMatchObject([{ sectionLabel: 'Pit', rowLabel: 'A' }]);
+  });
+
   it('warns of a line that has no number among numbered seats', () => {
     const { warnings } = parse('seat\n1\n2\nn/a', 'prices: { Hall: 5 }');
     expect(warnings).toMatchObject([{ line: 4, message: expect.stringContaining('this one is "n/a"') }]);

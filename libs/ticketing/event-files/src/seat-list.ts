@@ -36,8 +36,8 @@ export interface SeatListOptions {
 
 /** Patterns of folded headings. The first one that matches a heading wins. */
 const USUAL_HEADINGS: Readonly<Record<Column, readonly RegExp[]>> = {
-  section: [/^(seat)?section(name|label)?$/, /^(zone|block|sector|area|bereich|sektor)(name)?$/],
-  row: [/^(seat)?row(name|label|number|no|nr)?$/, /^(reihe|rang|fila|rij)$/],
+  section: [/^section(name|label)?$/, /^(zone|block|sector|area|bereich|sektor)(name)?$/, /^seatsection(name|label)?$/],
+  row: [/^row(name|label|number|no|nr)?$/, /^(reihe|rang|fila|rij)$/, /^seatrow(name|label|number|no|nr)?$/],
   seat: [
     /^seat(name|label|number|no|nr)?$/,
     /^((sitz)?platz|sitz)(nummer|nr)?$|^(place|asiento|posto|stoel)$/,
