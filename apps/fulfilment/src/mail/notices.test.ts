@@ -346,8 +346,8 @@ it('E16, E20: requests for links count against the client whether or not they fi
   const order = await withTickets('bo@example.org');
   for (const name of ['x', 'y', 'bo']) await askForLinks(`${name}@example.org`, 0, '192.0.2.9');
   expect(await statusesOf(order)).toBe('SENT');
-  const limit = { type: 'recipient', id: 'bo@example.org', maxMails: 20, isCounted: true } as const;
-  for (let mail = 0; mail < 19; mail++) await counts.count(String(mail), [limit], Date.now());
+  const limit = { type: 'recipient', id: 'bo@example.org', maxMails: 20 } as const;
+  for (let mail = 0; mail < 20; mail++) await counts.count(String(mail), [limit], Date.now());
   await askForLinks('bo@example.org', 0, '192.0.2.10');
   await hasStatus(order, 'SENT,FAILED');
 });
