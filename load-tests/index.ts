@@ -23,7 +23,6 @@ export { describeMachine } from './report/sentences.ts';
 export { terminalReport } from './report/text-reports.ts';
 export { saleFaultNames } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
-export type { Attempt } from './engine/run-folder/attempt.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
 export { ExitCode } from './engine/runner/exit-code.ts';
