@@ -46,6 +46,8 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
     shopText(load?.target, settings, attempt),
     simulated && `Simulated: ${simulated}.`,
     checkText(attempt),
+    attempt.timeline === undefined &&
+      'This test did not record its members, or events of the brokers and the database.',
     settings.profile === 'page' &&
       settings.think > 0 &&
       `Buyers think for up to ${formatMs(2 * settings.think)} before they pay. The time of selling leaves that out.`,

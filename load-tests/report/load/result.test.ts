@@ -55,6 +55,12 @@ it.each<[Partial<Attempt>, RegExp]>([
   expect(verdictOf(loadTest(attempt))).toMatch(expected);
 });
 
+it('does not take a stored test without a timeline for one without events', () => {
+  const conditionsOf = (attempt: Partial<Attempt>) => loadResultOf(loadTest(attempt)).conditions.join(' ');
+  expect(conditionsOf({})).toContain('did not record');
+  expect(conditionsOf({ timeline: [] })).not.toContain('did not record');
+});
+
 it('only a fault that must lose orders can lack an effect', () => {
   const effectOf = (name: string) => withEffect(fault, { ...defaultSettings, fault: name, acks: '1' }, 0).noEffect;
   expect([effectOf('kill-leader'), effectOf('hold-followers+kill-leader')]).toEqual([

@@ -238,7 +238,7 @@ function timelineSection({ timeline }: TestResult, maxRows: number): Section {
     title: 'Timeline',
     guide: 'The time counts from the first buyer. What concerns the brokers is accurate to about half a second.',
     style: 'text',
-    table: [['time', 'lasted', 'event'], ...(rows.length > 0 ? rows : [['', '', 'The test saw no event.']])],
+    table: [['time', 'lasted', 'event'], ...(rows.length > 0 ? rows : [['', '', 'The test recorded no event.']])],
     notes: omitted > 0 ? [`The JSON has ${plural(omitted, 'further event')}.`] : [],
   };
 }
