@@ -117,9 +117,11 @@ export function listVerdict({ smallestKeptUp, values, ratios }: Comparison, test
     soldTwice: totalOf(tests.map((test) => test.orders.soldTwice)),
   };
   const total = `In ${plural(tests.length, 'test')}: ${countSentence({ orders })}`;
-  const failed = values.flatMap(({ value, repeat }) => {
+  const failed = values.flatMap(({ value, repeat, tests: count }) => {
     const test = tests.find((one) => one.value === value && one.repeat === repeat);
-    return test && test.outcome !== 'passed' ? `With ${value}: ${test.verdict.join(' ')}` : [];
+    if (test === undefined || test.outcome === 'passed') return [];
+    const sentences = test.verdict.filter((sentence) => !test.disturbances.includes(sentence));
+    return `With ${value}${count > 1 ? `, in test ${repeat}` : ''}: ${sentences.join(' ')}`;
   });
   const repeats = values.some((value) => value.tests > 1) ? ' in all its tests' : '';
   const rule = `with less than ${formatPercent(MAX_FAILED_SHARE)} of the buyers failing`;
