@@ -180,7 +180,7 @@ function memberSections({ workers, partitions, brokers, apis, processes }: TestR
     },
     {
       title: 'Brokers',
-      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. A broker is behind if it alone lacks records then. ${TWO_TIMES} ${CPU}`,
+      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. The probe ends with its response or its failure. A broker is behind if, among those that respond, it alone lacks records of a partition. ${TWO_TIMES} ${CPU}`,
       table: [
         ['broker', 'led records', 'acknowledged (typical / slow)', 'probe (typical / slow)', 'behind', ...cpu],
         ...brokers.map(({ name, share, acknowledgement, response, behindShare }) => [

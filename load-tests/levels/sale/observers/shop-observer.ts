@@ -19,6 +19,8 @@ const INTERVAL_MS = 1000;
 const DATABASE_INTERVAL_MS = 230;
 /** The figure `longestQueryMs` also counts shorter ones. */
 const MIN_LONG_QUERY_MS = 1000;
+/** Queries that overlap are one event, which can thus be longer than each of them. */
+const SLOW_QUERIES = 'Workers had one or more queries in PostgreSQL that took at least a second.';
 const TIMEOUT_MS = 2000;
 const LIMIT_LABEL = /limit="([\w-]+)"/;
 const QUEUE_GAUGE = /^booking_(admission_pace|admission_limit|admitted_buyers|waiting_buyers)(\{.*\}) (\S+)$/gm;
@@ -199,7 +201,7 @@ function databaseEvents(samples: readonly DatabaseSample[]): SeenEvent[] {
     const previous = samples[index - 1];
     const isAway = count === null && previous?.count === null;
     if (!isAway && queryMs < MIN_LONG_QUERY_MS) continue;
-    const text = isAway ? 'PostgreSQL did not respond to the test.' : 'A query of a worker was running in PostgreSQL.';
+    const text = isAway ? 'PostgreSQL did not respond to the test.' : SLOW_QUERIES;
     const last = events.at(-1);
     const from = isAway ? previous.at : to - queryMs;
     if (last?.text === text && from <= (last.to ?? 0)) events[events.length - 1] = { ...last, to };
