@@ -61,6 +61,16 @@ it('does not take a stored test without a timeline for one without events', () =
   expect(conditionsOf({ timeline: [] })).not.toContain('did not record');
 });
 
+it('the timeline also has the requests that failed after the last second', () => {
+  const [point] = loadTest({}).attempts[0]!.series;
+  const series = [{ ...point!, failures: { OVERLOADED: 3 } }];
+  const failures = [{ reason: 'OVERLOADED', count: 10, explanation: '' }];
+  expect(loadResultOf(loadTest({ series, failures })).timeline).toMatchObject([
+    { fromMs: 0, text: '3 requests failed with OVERLOADED.' },
+    { fromMs: 1000, text: 'From then on, 7 requests failed with OVERLOADED.' },
+  ]);
+});
+
 it('only a fault that must lose orders can lack an effect', () => {
   const effectOf = (name: string) => withEffect(fault, { ...defaultSettings, fault: name, acks: '1' }, 0).noEffect;
   expect([effectOf('kill-leader'), effectOf('hold-followers+kill-leader')]).toEqual([

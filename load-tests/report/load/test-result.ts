@@ -3,7 +3,7 @@ import type { OrderStage } from '@seatlog/contracts';
 import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
 import { defaultSettings } from '../../engine/plan/settings.ts';
-import type { Attempt, ConfirmationPoint, LimitStep, SeriesPoint } from '../../engine/run-folder/attempt.ts';
+import type { Attempt, ConfirmationPoint, Failure, LimitStep, SeriesPoint } from '../../engine/run-folder/attempt.ts';
 import { FAN_FIGURES, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
 import type { Members, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
 import { failedTrial } from '../../engine/runner/measure-trial.ts';
@@ -170,11 +170,12 @@ function processesOf({ cpuMsPerThousand, peakCores = {} }: Attempt): TestResult[
 }
 
 /** The seconds of a search run through all its steps, while its events are those of one step. */
-function timelineOf({ timeline, fault, series, steps }: Attempt): SaleEvent[] {
+function timelineOf({ timeline, fault, series, steps, failures = [] }: Attempt): SaleEvent[] {
   const ofFault: SaleEvent[] = fault
     ? [{ type: 'fault', fromMs: fault.atMs, toMs: null, text: faultLabel(fault.name) }]
     : [];
-  return [...(timeline ?? ofFault), ...(steps ? [] : failureEvents(series))].sort((a, b) => a.fromMs - b.fromMs);
+  const ofFailures = steps ? [] : [...failureEvents(series), ...lateFailureEvents(series, failures)];
+  return [...(timeline ?? ofFault), ...ofFailures].sort((a, b) => a.fromMs - b.fromMs);
 }
 
 /** One event for each series of seconds in which requests failed for the same reason. */
@@ -190,6 +191,17 @@ function failureEvents(series: readonly SeriesPoint[]): SaleEvent[] {
       text: `${plural(sum(successive.map(({ count }) => count)), 'request')} failed with ${reason}.`,
     })),
   );
+}
+
+/** The seconds can end with the last arrival, while requests are still in flight. */
+function lateFailureEvents(series: readonly SeriesPoint[], failures: readonly Failure[]): SaleEvent[] {
+  const last = series.at(-1);
+  if (last?.failures === undefined) return [];
+  return failures.flatMap(({ reason, count }): SaleEvent[] => {
+    const late = count - sum(series.map((point) => point.failures?.[reason] ?? 0));
+    const text = `From then on, ${plural(late, 'request')} failed with ${reason}.`;
+    return late > 0 ? [{ type: 'failures', fromMs: 1000 * last.second, toMs: null, text }] : [];
+  });
 }
 
 function secondsOf({ series, confirmations = [] }: Attempt): Second[] {
