@@ -120,7 +120,8 @@ export function listVerdict({ smallestKeptUp, values, ratios }: Comparison, test
   const failed = values.flatMap(({ value, repeat, tests: count }) => {
     const test = tests.find((one) => one.value === value && one.repeat === repeat);
     if (test === undefined || test.outcome === 'passed') return [];
-    const sentences = test.verdict.filter((sentence) => !test.disturbances.includes(sentence));
+    const { problems, verdict, disturbances } = test;
+    const sentences = problems.length > 0 ? problems : verdict.filter((sentence) => !disturbances.includes(sentence));
     return `With ${value}${count > 1 ? `, in test ${repeat}` : ''}: ${sentences.join(' ')}`;
   });
   const repeats = values.some((value) => value.tests > 1) ? ' in all its tests' : '';
