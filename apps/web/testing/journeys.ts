@@ -26,7 +26,9 @@ export const orderJourney = (seatIds: readonly string[]): Journey => ({
 
 /** After a rejection, nobody waits for a response, and the seats are not free. */
 export function refundJourney(seatIds: readonly string[], isRejected: boolean): Journey {
-  const hops = isRejected ? refundHops.filter(({ by }) => /^(reservation-worker|outbox|refund)/.test(by)) : refundHops;
+  const hops = isRejected
+    ? refundHops.filter(({ by }) => /^(reservation-worker|outbox|fulfilment)/.test(by))
+    : refundHops;
   return { seats: seatsOf(seatIds, 1907), complete: true, hops };
 }
 
