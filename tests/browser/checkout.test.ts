@@ -96,6 +96,30 @@ describe('the checkout', { tags: 'chromium' }, () => {
     expect(await page.getByRole('form', { name: 'Payment' }).getByRole('alert').count()).toBe(0);
   });
 
+  it('does not cancel an order with the second click of a double click on the button that asks', async () => {
+    const page = await openPage((await startShop()).url);
+    await chooseSeats(page, 'A-4-18');
+    await pay(page);
+    const ask = page.getByRole('button', { name: 'Cancel and get a refund' });
+    const confirm = page.getByRole('button', { name: 'Cancel and refund €95' });
+    await ask.click();
+    const { x, y } = (await confirm.boundingBox())!;
+    await page.keyboard.press('Escape');
+    // Scrolling can bring the button to the place of the dialog's.
+    await ask.evaluate((button, place) => Object.assign(button.style, place), {
+      position: 'fixed',
+      left: `${x}px`,
+      top: `${y}px`,
+    });
+    await page.mouse.click(x + 10, y + 10);
+    await confirm.waitFor();
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+    expect(await confirm.isVisible()).toBe(true);
+    await confirm.click();
+    await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
+  });
+
   it('W6: extends the hold of a buyer who types, and asks one who has stopped', { tags: 'long' }, async () => {
     const shop = await startShop();
     const page = await openPage('about:blank');

@@ -6,6 +6,7 @@ import { render } from 'preact';
 import { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { guardMainButtons } from '../page/double-tap.ts';
 import { onDemand } from '../page/on-demand.tsx';
 import { followTranslators } from '../page/translated-text.ts';
 import { rememberSecret } from '../page/secret-link.ts';
@@ -35,6 +36,7 @@ const RunPage = onDemand(() => import('./lab/run-page.tsx'));
 
 rememberSecret('seatlog.operator-secret');
 followTranslators();
+guardMainButtons();
 void watchCapabilities();
 document.querySelector('#fallback')?.remove();
 render(

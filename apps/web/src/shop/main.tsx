@@ -6,6 +6,7 @@ import { render } from 'preact';
 import { ErrorBoundary } from 'preact-iso/lazy';
 import { LocationProvider, Route, Router } from 'preact-iso/router';
 import { Announcer } from '../page/announcer.tsx';
+import { guardMainButtons } from '../page/double-tap.ts';
 import { onDemand } from '../page/on-demand.tsx';
 import { followTranslators } from '../page/translated-text.ts';
 import { ChallengePage } from './basket/challenge-page.tsx';
@@ -19,6 +20,7 @@ import { TicketsPage } from './tickets/tickets-page.tsx';
 const DoorPage = onDemand(() => import('./door/door-page.tsx'));
 
 followTranslators();
+guardMainButtons();
 void loadSettings();
 document.querySelector('#fallback')?.remove();
 render(
