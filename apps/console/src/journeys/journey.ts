@@ -78,7 +78,7 @@ export function refundJourney({ timing, reservations, payment, cancellation, sea
     hops.push({ what: 'seat-free', at: seatMapAt - start, by: 'seat-projector' });
   }
   const returned = returnOf(payment, reservations);
-  if (returned !== null) {
+  if (returned !== null && payment?.amount !== 0) {
     hops.push({ what: returned.what, from: endedAt - start, to: returned.at - start, by: 'fulfilment' });
   }
   const isComplete = isRefunded && returned !== null && (isRejected || seatMapAt !== null);

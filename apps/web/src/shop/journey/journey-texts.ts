@@ -42,7 +42,7 @@ const notes: Partial<Record<Hop['what'], (context: StepContext) => string>> = {
       ? 'Read the record'
       : `Read together with ${records - 1} other ${records === 2 ? 'record' : 'records'}`,
   row: ({ isRefund, committed }) => {
-    if (isRefund) return 'Reservation ended, refund noted in the same transaction';
+    if (isRefund) return 'Reservation ended, and any refund noted in the same transaction';
     return committed?.offset === undefined ? 'Written' : `Written, then offset ${committed.offset} committed`;
   },
   outbox: () => 'Refund notice picked up by the relay',

@@ -20,7 +20,11 @@ it('has the times of the buyer for an order that has waited in the log, and ever
   await stored.apply(...created(placed));
   await sql`UPDATE orders SET settled_at = ${time(NOW + 30_000)}`.execute(stored.database);
   await stored.apply(...seatReturnedEvents(placed, [seat(2)], NOW + 60_000));
-  const refunds = JSON.stringify([{ status: 'SUCCEEDED', since: NOW + 62_000 }, { status: 'PENDING' }]);
+  const refunds = JSON.stringify([
+    { status: 'SUCCEEDED', amount: 4500, since: NOW + 62_000 },
+    { status: 'SUCCEEDED', amount: 0, since: NOW + 63_000 },
+    { status: 'PENDING', amount: 4500 },
+  ]);
   await sql
     .raw(`
       UPDATE reservations SET ended_at = '${time(NOW + 61_000)}' WHERE reason IS NOT NULL;

@@ -80,7 +80,9 @@ function decisionSteps({ status, settledAt, tickets }: TicketOrder): Step[] {
 
 function paymentSteps(payment: LaterFacts['payment']): Step[] {
   if (payment === null || payment.settledAt === null) return [];
-  const refunds = payment.refunds.filter(({ status }) => status === 'SUCCEEDED' || status === 'REPAID');
+  const refunds = payment.refunds.filter(
+    ({ status, amount }) => amount > 0 && (status === 'SUCCEEDED' || status === 'REPAID'),
+  );
   return [
     { type: payment.status === 'CAPTURED' ? 'captured' : 'released', at: payment.settledAt },
     ...refunds.map(({ since }): Step => ({ type: 'refunded', at: since })),
