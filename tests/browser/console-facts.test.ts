@@ -49,6 +49,14 @@ describe('the console states only what is true', { tags: 'chromium' }, () => {
         .locator('td')
         .evaluateAll(cut),
     ).toBe(0);
+
+    await page.goBack();
+    await click(page, 'Cancel and refund …');
+    await page
+      .getByRole('dialog')
+      .getByRole('button', { name: /^Cancel and refund/ })
+      .click();
+    await page.locator('h1:focus', { hasText: 'cancelled' }).waitFor();
   });
 
   it('ends a pause when Back leads to another event', async () => {

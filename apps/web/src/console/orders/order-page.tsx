@@ -7,6 +7,7 @@ import { bytesPath, ORDERS } from '../cluster/paths.ts';
 import { formatDateTime } from '../../page/formats.ts';
 import { Timeline } from '../../page/timeline.tsx';
 import { usePolled } from '../../page/use-polled.ts';
+import { focusHeading } from '../../page/use-title.ts';
 import { Dialog } from '../../theme/dialog.tsx';
 import { OrderPayments } from './order-payments.tsx';
 import { buyerOf, describeMail, describeTicket, seatsOf, statusOf, totalOf } from './order-texts.ts';
@@ -152,7 +153,11 @@ function Cancellation({ order, onChange }: PartProps) {
   const money = isRefunded ? `The buyer gets ${amount} back.` : `The box office must pay ${amount} back itself.`;
   const cancel = async () => {
     setAsking(false);
-    await post(`/api/orders/${order.orderId}/cancellation`);
+    if ((await post(`/api/orders/${order.orderId}/cancellation`)) !== null) {
+      // The button disappears, and the heading has the result.
+      focusHeading();
+      document.activeElement?.scrollIntoView({ block: 'nearest' });
+    }
     onChange();
   };
   return (
@@ -217,7 +222,13 @@ function Mails({ order, onChange }: PartProps) {
               onInput={({ currentTarget }) => setTyped(currentTarget.value)}
             />
           </label>
-          <button type="submit" class="button" aria-disabled={isInFlight}>
+          {/* The response can come before the second click of a double click, which would send another mail. */}
+          <button
+            type="submit"
+            class="button"
+            aria-disabled={isInFlight}
+            onClick={(click) => click.detail > 1 && click.preventDefault()}
+          >
             Send the tickets
           </button>
         </form>
