@@ -41,6 +41,8 @@ export function leadOf(sale: Sale): string {
   const [source] = unavailableSources(sale);
   const [item] = sale.attention;
   if (sale.building !== null) return 'The seat map is reading the topics from offset 0. The sale continues.';
+  if (source === 'log')
+    return `${SOURCE_NAMES.log} does not respond, or does not have this event yet. Its figures will appear when it does.`;
   if (source !== undefined)
     return `${SOURCE_NAMES[source]} does not respond. The figures that depend on it will return when it does.`;
   if (isTooSlow(sale))
