@@ -86,22 +86,23 @@ interface IssueFormProps {
 function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIssued }: IssueFormProps) {
   const [kind, setKind] = useState<IssueKind>('box-office');
   const [failure, setFailure] = useState<Failure | null>(null);
+  const [isSending, setSending] = useState(false);
   // A request without an outcome keeps its key, so that sending it again issues nothing twice.
-  const attempt = useRef({ key: newKey(), isInFlight: false });
+  const key = useRef(newKey());
   const priceOf = ({ price }: OfferedSeat): number => (kind === 'guest' ? 0 : price);
   const total = { amount: chosen.reduce((sum, seat) => sum + priceOf(seat), 0), currency };
 
   const submit = async (event: Event) => {
     event.preventDefault();
-    if (attempt.current.isInFlight || chosen.length === 0) return;
+    if (isSending || chosen.length === 0) return;
     const contact = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement));
     const seats = chosen.map(({ seatId }) => seatId);
-    const body: IssueRequest = { ...contact, kind, seats, expectedTotal: total, key: attempt.current.key };
-    attempt.current.isInFlight = true;
+    const body: IssueRequest = { ...contact, kind, seats, expectedTotal: total, key: key.current };
+    setSending(true);
     const reply = await sendRequest<OrderLink>(url, { method: 'POST', body });
-    attempt.current.isInFlight = false;
+    setSending(false);
     if (reply.ok) return onIssued(reply.value);
-    if (isRefusal(reply) && reply.problem?.code !== 'IDEMPOTENCY_IN_FLIGHT') attempt.current.key = newKey();
+    if (isRefusal(reply) && reply.problem?.code !== 'IDEMPOTENCY_IN_FLIGHT') key.current = newKey();
     setFailure(explained(reply, chosen));
   };
   return (
@@ -140,7 +141,7 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
         <input class="field" name="email" inputMode="email" autocomplete="off" />
       </label>
       <FailureMessage failure={failure} />
-      <button type="submit" class="button main large" disabled={chosen.length === 0}>
+      <button type="submit" class="button main large" disabled={chosen.length === 0} aria-disabled={isSending}>
         {kind === 'guest'
           ? `Issue ${countOf(chosen.length, 'guest ticket')}`
           : `Issue ${countOf(chosen.length, 'ticket')} for ${formatMoney(total)}`}
