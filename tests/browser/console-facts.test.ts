@@ -101,6 +101,12 @@ describe('the console states only what is true', { tags: 'chromium' }, () => {
     await page.getByRole('heading', { name: 'Record 5 has been deleted' }).waitFor();
   });
 
+  it('does not sync the single sends that measure what a batch saves, although the brokers of a shop sync', async () => {
+    const settings = async () => (await fetch(`${system.url}/api/topics/playground/configs`)).json();
+    const noSync = { name: 'flush.messages', value: '9223372036854775807', source: expect.stringMatching(/topic/i) };
+    await expect.poll(settings).toContainEqual(noSync);
+  });
+
   it('reports a failed send although the next one would succeed', async () => {
     const page = await system.open('/walk/zero-copy');
     await page.route('**/api/produce', (route) => route.abort(), { times: 1 });

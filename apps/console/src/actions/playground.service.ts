@@ -10,6 +10,8 @@ const MAX_REPLICAS = 3;
 const RETRY_MS = 1000;
 /** A few clicks fill a segment. Apache Kafka does not accept segments below 1 MiB. */
 const TINY_SEGMENTS = { 'segment.bytes': '8000', 'index.interval.bytes': '500', 'retention.bytes': '24000' };
+/** The shop's brokers sync each record. A thousand single sends would then measure the disk, and could take a minute. */
+const NO_SYNC = { 'flush.messages': '9223372036854775807' };
 /** Sent to empty topics, so that the pages have something to show. Single records make an index with many entries. */
 const FIRST_RECORDS = [
   { topic: 'playground', partition: 0, count: 20, acks: 'all', asOneBatch: true },
@@ -52,6 +54,7 @@ export class PlaygroundService implements OnApplicationBootstrap, BeforeApplicat
     await admin.createTopics(topics, { ifNotExists: true });
     // The brokers have to report the new partitions first.
     await systemSleep(RETRY_MS, signal);
+    await admin.alterConfigs([{ resource: { type: 'topic', name: 'playground' }, set: NO_SYNC }]);
     for (const request of FIRST_RECORDS) {
       if ((await this.cluster.partition(request)).highWatermark > 0) continue;
       const { error } = await this.producer.produce(request);
