@@ -1,10 +1,11 @@
 /** All events that are not over. If there is only one, its seat map opens directly. */
 import type { EventSummary, HallSummary } from '@seatlog/contracts';
+import { ErrorBoundary } from 'preact-iso/lazy';
 import { useLocation } from 'preact-iso/router';
 import { useEffect } from 'preact/hooks';
-import { DemoIntro } from './demo-intro.tsx';
 import styles from './events-page.module.css';
 import { formatMoney, formatStart } from '../page/formats.ts';
+import { onDemand } from '../page/on-demand.tsx';
 import { usePolled } from '../page/use-polled.ts';
 import { closedSaleOf } from './listed-sale.ts';
 import { SearchedEvents } from './searched-events.tsx';
@@ -13,6 +14,9 @@ import { shopTexts as texts } from './shop-texts.ts';
 import { lengthOf } from './text-length.ts';
 import { TopBar } from './top-bar.tsx';
 import { useTitle } from '../page/use-title.ts';
+
+/** The buyers of a real shop do not load it. */
+const DemoIntro = onDemand(() => import('./demo-intro.tsx'));
 
 const REFRESH_MS = 2000;
 /** A sale can start or end, and an event can be cancelled, while the page is open. */
@@ -36,7 +40,11 @@ export function EventsPage() {
     <>
       <TopBar />
       <main class={styles['events']}>
-        {isDemo && consoleUrl !== null && <DemoIntro event={onSale ?? first} consoleUrl={consoleUrl} />}
+        {isDemo && consoleUrl !== null && (
+          <ErrorBoundary>
+            <DemoIntro event={onSale ?? first} consoleUrl={consoleUrl} />
+          </ErrorBoundary>
+        )}
         <h1>{texts.events}</h1>
         {events === null && failure !== null && <p role="status">{texts.eventsUnavailable}</p>}
         {events !== null && first === undefined && <p>{texts.noEvents}</p>}

@@ -7,33 +7,6 @@ export const shopTexts = {
   tickets: (count: number) => (count === 0 ? 'My tickets' : `My tickets (${count})`),
   console: 'Console',
 
-  demo: {
-    name: 'About this demo',
-    claim: 'A ticket shop that never sells a seat twice',
-    about:
-      'This is a demo of Seatlog. Every order is written to a replicated log on its own Kafka-compatible broker, and you can watch that happen. The events are made up, and no card is charged.',
-    buy: (hasGhosts: boolean) => ({
-      title: 'Buy two seats',
-      text: hasGhosts
-        ? 'Let ghost buyers compete with you. Send a crowd to see the waiting room.'
-        : 'Open the hall in a second browser, and try to take the same seats.',
-    }),
-    follow: {
-      title: 'Watch the sale',
-      text: 'Your ticket leads to its record in the log. The back office checks every seat.',
-    },
-    brokers: (canStop: boolean) => ({
-      title: canStop ? 'Experiment with partitions and acks' : 'Look into the brokers',
-      text: canStop
-        ? 'Five guided experiments, each with one click and in about a minute.'
-        : 'See where the copies of each record are.',
-    }),
-    own: {
-      title: 'Sell your own event',
-      text: 'writes an event file to start from. Bring a seating plan or a spreadsheet.',
-    },
-  },
-
   events: 'Events',
   chooseSeats: 'Choose seats',
   details: 'Details',

@@ -1,9 +1,12 @@
 import type { OrderTimeline } from '@seatlog/contracts';
+import { ErrorBoundary } from 'preact-iso/lazy';
 import { useState } from 'preact/hooks';
-import { Timeline } from '../../page/timeline.tsx';
+import { onDemand } from '../../page/on-demand.tsx';
 import { usePolled } from '../../page/use-polled.ts';
 import styles from './tickets-page.module.css';
 import { ticketTexts as texts } from './tickets-texts.ts';
+
+const Timeline = onDemand(async () => ({ default: (await import('../../page/timeline.tsx')).Timeline }));
 
 const POLL_MS = 10_000;
 
@@ -17,7 +20,9 @@ export function OrderHistory({ token }: { readonly token: string }) {
       {value === null ? (
         <p>{failure === null ? texts.loadingHistory : texts.noHistory}</p>
       ) : (
-        <Timeline steps={value.timeline} />
+        <ErrorBoundary>
+          <Timeline steps={value.timeline} />
+        </ErrorBoundary>
       )}
     </details>
   );
