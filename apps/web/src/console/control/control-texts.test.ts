@@ -51,8 +51,13 @@ it('L10: names refusals in the heading until they have ended', () => {
 });
 
 it('says that the topic keeps the partitions that an experiment has added', () => {
-  const after = (partitions: number) =>
-    settingsAfterExperiment({ group: { partitions: Array.from({ length: 12 }) } as never, settings: { partitions } });
+  const after = (partitions: number, spike: SpikeStatus | null = null) =>
+    settingsAfterExperiment({
+      group: { partitions: Array.from({ length: 12 }) } as never,
+      settings: { partitions },
+      spike,
+    });
   expect(after(3)).toMatch(/keeps its 12 partitions.* uses 3 of them/);
   expect(after(12)).toBe('Your settings are back.');
+  expect(after(12, { state: 'checking' } as SpikeStatus)).toBe('Restoring your settings…');
 });

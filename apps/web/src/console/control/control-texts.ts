@@ -54,7 +54,13 @@ export function headingOf(room: Pick<ControlRoom, 'at' | 'spike' | 'seconds' | '
 }
 
 /** An experiment can add partitions, and no broker can take them away again. */
-export function settingsAfterExperiment({ group, settings }: Pick<ControlRoom, 'group' | 'settings'>): string {
+export function settingsAfterExperiment({
+  group,
+  settings,
+  spike,
+}: Pick<ControlRoom, 'group' | 'settings' | 'spike'>): string {
+  // They go back only when its spike has ended.
+  if (spike !== null) return 'Restoring your settings…';
   const existing = group?.partitions.length ?? 0;
   const { partitions: used = existing } = settings;
   if (used >= existing) return 'Your settings are back.';
