@@ -23,7 +23,7 @@ const REQUEST = {
 } as const;
 
 readArguments('yardstick');
-await using server = await startChild([fileURLToPath(new URL('./route/echo-server.ts', import.meta.url))]);
+await using server = await startChild([fileURLToPath(new URL('./yardstick/echo-server.ts', import.meta.url))]);
 const pool = new Pool(`http://127.0.0.1:${server.port}`, { connections: CONNECTIONS });
 const send = async (): Promise<void> => {
   for (let sent = 0; sent < REQUESTS_PER_CONNECTION; sent += 1) await (await pool.request(REQUEST)).body.dump();
