@@ -7,7 +7,8 @@
  * Three machines each have a booking API, a Redis primary and the replica of another. Two of them also have a projector and
  * a worker. nginx has a fourth machine. PostgreSQL, the broker and the buyers are on the host.
  */
-import { cpSync, writeFileSync, readFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdtempDisposableSync, writeFileSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   freePort,
@@ -78,7 +79,9 @@ async function startMachines(): Promise<void> {
 /** Changes only the addresses in upstreams.conf. */
 async function startNginx(machine: Machine, servers: readonly string[]): Promise<string> {
   const { dataDirectory } = stack;
-  const folder = join(dataDirectory, 'nginx');
+  // The workers of nginx run as another user, who cannot open the folder of the shop.
+  const folder = resources.use(mkdtempDisposableSync(join(tmpdir(), 'seatlog-nginx-'))).path;
+  chmodSync(folder, 0o755);
   cpSync(join(repositoryRoot, 'infra/nginx'), folder, { recursive: true });
   const upstreams = join(folder, 'upstreams.conf');
   const example = readFileSync(upstreams, 'utf8');
