@@ -163,7 +163,8 @@ describe('a rehearsal', () => {
   it('says when the hall was sold out, and how long fans waited', async () => {
     const { databaseUrl, redisUrl, brokers } = stack.endpoints;
     vi.stubEnv('DATABASE_URL', databaseUrl).stubEnv('REDIS_URL', redisUrl).stubEnv('BROKERS', brokers);
-    const result = await rehearse('--event club --fans 8 --threshold filesP99Ms<2m');
+    // A sale of one second has no charts.
+    const result = await rehearse('--event club --fans 8 --seconds 6 --seed 1 --threshold filesP99Ms<2m');
     const time = expect.any(Number);
     expect(result).toMatchObject({
       exitCode: 0,
