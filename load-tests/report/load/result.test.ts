@@ -169,7 +169,7 @@ describe('L20 load compare', () => {
   const latencies = (...all: number[]) => all.map((ms) => withLatency(ms));
   const thrice = (attempt: Partial<Attempt>) => [attempt, attempt, attempt];
   const withP99 = (p99: number): Partial<Attempt> => ({
-    latencyMs: { fromSchedule: { ...withLatency(10).latencyMs!.fromSchedule!, p99 } },
+    latencyMs: { fromSchedule: { ...withLatency(10).latencyMs.fromSchedule!, p99 } },
   });
   const hall = { seats: 12, freeSeats: 12, checksum: 'a' };
 
