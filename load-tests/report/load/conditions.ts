@@ -16,18 +16,22 @@ const MIN_P99_SAMPLES = 1000;
 const present = (texts: readonly (string | false | null | undefined)[]): string[] =>
   texts.filter((text) => typeof text === 'string');
 
+/** Compares the share as it is printed, so that 10 % is never above a limit of 10 %. */
+const isBusy = (othersShare: number): boolean => Math.round(100 * othersShare) / 100 > MAX_OTHERS_SHARE;
+
 /** Beside a running shop, the test cannot tell that shop from other programs. */
 export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[] {
   const { machine, counts, generatorDelayP99Ms: delayMs = 0 } = attempt;
   const { standstillMs = 0, lateStartMs = 0, heldBackBuyers = 0, connectionLimit = 0 } = attempt.figures;
   const signs = new Map(machine ? machineSigns(machine, []) : []);
-  const others = signs.delete('others') && target === undefined && formatPercent(machine?.othersShare ?? 0);
+  const othersShare = machine?.othersShare ?? 0;
+  const others = signs.delete('others') && target === undefined && isBusy(othersShare) && formatPercent(othersShare);
   return present([
     others &&
       `Other programs used ${others} of the machine, and the limit for a quiet one is ${formatPercent(MAX_OTHERS_SHARE)}.`,
     ...signs.values().map((sign) => `${capitalize(sign)}.`),
     standstillMs > 0 && `The test itself did not run for ${formatMs(standstillMs)}, as on a machine that sleeps.`,
-    delayMs > MAX_GENERATOR_DELAY_MS &&
+    Math.round(delayMs) > MAX_GENERATOR_DELAY_MS &&
       `The generator was ${formatMs(delayMs)} late (p99), and the limit is ${formatMs(MAX_GENERATOR_DELAY_MS)}.`,
     lateStartMs > MAX_START_DELAY_MS && `A generator began ${formatMs(lateStartMs)} after --start-at.`,
     heldBackBuyers > 0 &&
@@ -98,7 +102,7 @@ function usageText(target: string | undefined, { figures: { machineShare }, mach
   const others = target === undefined ? (machine?.othersShare ?? null) : null;
   const shares = present([
     machineShare !== undefined && `The cores were busy ${formatPercent(machineShare)} of the time.`,
-    others !== null && others <= MAX_OTHERS_SHARE && `Other programs used ${formatPercent(others)} of the machine.`,
+    others !== null && !isBusy(others) && `Other programs used ${formatPercent(others)} of the machine.`,
   ]);
   return shares.length > 0 && shares.join(' ');
 }

@@ -47,6 +47,8 @@ it.each<[Partial<Attempt>, RegExp]>([
   [{ figures: { failedBuyers: 3 } }, /^0 ! .* 3 of 10,000 buyers failed/],
   [{ figures: { backlogGrowthShare: 0.3 } }, /^0 ! .*did not keep up: the backlog grew by 30 %.* the limit is 5 %\.$/],
   [{ figures: { connectionLimit: 512, heldBackBuyers: 900 } }, /^0 ! .*900 of 10,000 buyers found all 512 connections/],
+  [{ generatorDelayP99Ms: 100.3 }, /^0 ✓/],
+  [{ generatorDelayP99Ms: 101 }, /^0 ! .*The generator was 101 ms late/],
   [disturbed, /^0 ! .*Other programs used 45 % of the machine/],
   [{ fault: { ...fault, noEffect: 'why' } }, /^2 ! .*The test is inconclusive/],
   [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^0 ✓ .*sold out after 30 s/],
