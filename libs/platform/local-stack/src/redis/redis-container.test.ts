@@ -16,7 +16,7 @@ function engines(scripts: Record<string, string>) {
   return { find: () => RedisContainers.find({ PATH: folder }, () => {}), calls };
 }
 
-const server = { args: ['--port', '7000'], folder: '/data/redis', port: 7000 };
+const server = { args: ['--port', '7000'], folder: '/data/redis', passwordFile: '/data/password', port: 7000 };
 
 describe('Redis in a container', () => {
   it('is published on loopback only, writes files as this user, and gets signals through the engine', async () => {
@@ -25,6 +25,7 @@ describe('Redis in a container', () => {
     expect(args).toEqual(
       expect.arrayContaining(['--publish=127.0.0.1:7000:7000', `--user=${process.getuid?.()}:${process.getgid?.()}`]),
     );
+    expect(args).toContain('--volume=/data/password:/data/password:ro');
     expect(args.slice(-3)).toEqual([REDIS_IMAGE, '--port', '7000']);
     expect(sendSignal?.('SIGSTOP')).toBe(true);
     const name = args.find((argument) => argument.startsWith('--name='))?.slice('--name='.length);
