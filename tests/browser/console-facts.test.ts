@@ -34,8 +34,8 @@ describe('the console states only what is true', { tags: 'chromium' }, () => {
     };
     const times = await timesOf(page);
     expect(await timesOf(ticket)).toEqual(times);
-    const [placed, authorized, accepted, confirmed] = times;
-    expect(Math.max(placed!, authorized!, accepted!)).toBeLessThan(Math.min(resumedAt, confirmed!));
+    const [placed = NaN, authorized = NaN, accepted = NaN, confirmed = NaN] = times;
+    expect(Math.max(placed, authorized, accepted)).toBeLessThan(Math.min(resumedAt, confirmed));
     await expectAccessible(page);
     await expectAccessible(ticket);
 

@@ -170,7 +170,8 @@ describe('a fork with the business rule of the guide', { tags: ['chromium', 'lon
     const refusal = { status: 409, body: { code: 'PURCHASE_LIMIT_REACHED', holder: 'email', maxSeats: 4 } };
     expect(responses.filter(({ status }) => status !== 202)).toMatchObject([refusal, refusal, refusal, refusal]);
     const first = responses.findIndex(({ status }) => status === 202);
-    expect(await placeOrder(api, orders[first]!)).toEqual(responses[first]);
+    const repeated = await Promise.all(orders.slice(first, first + 1).map((each) => placeOrder(api, each)));
+    expect(repeated).toEqual([responses[first]]);
     expect((await placeOrder(api, await order('bob@example.org'))).status).toBe(202);
 
     // An order that waits for 3-D Secure cannot change to an address that is at its limit.
