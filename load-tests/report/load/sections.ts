@@ -23,7 +23,7 @@ export interface Section {
 
 export type Fact = readonly [label: string, value: string, remark: string];
 
-const TWO_TIMES = 'Two times are those of a typical order and of the slowest 5 %.';
+const TWO_TIMES = 'Of two times in a cell, the first is typical, and the second is the mean of its own slowest 5 %.';
 const CPU = 'CPU is the time per accepted order, and the part of a core in the busiest three seconds.';
 const MAX_LISTED_PARTITIONS = 4;
 
@@ -51,7 +51,7 @@ export function testSections(test: TestResult, maxRows: number): Section[] {
     {
       title: 'Where the time went',
       guide:
-        'The way of an order, from its buyer to its confirmation. A typical order is the mean of the fifth of the orders around the median. The division between the last two stages is an estimate.',
+        'The way of an order, until it has both its response and its confirmation. A typical order is the mean of the fifth of the orders around the median. The division between the last two stages is an estimate.',
       style: 'stages',
       table: stageTable(test.stages),
       notes: largestStages(test.stages),
