@@ -26,6 +26,7 @@ export type {
   ProducerSequence,
   ReadOptions,
 } from './partition-log.ts';
+export { BufferPool } from './read/buffer-pool.ts';
 export type { ScrubberStats } from './read/log-scrubber.ts';
 export type { LoadListener, PageCache } from './read/prefetcher.ts';
 export { readProducerSequence } from './producers/producer-state-manager.ts';

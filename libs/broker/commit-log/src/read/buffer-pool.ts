@@ -2,10 +2,15 @@ const BUFFER_STEP_BYTES = 128 * 1024;
 /** Larger buffers are allocated for one use and not pooled. */
 const MAX_BUFFER_BYTES = 5 * 1024 * 1024;
 
-/** Pool of large buffers. Allocating a new buffer of a megabyte would double the cost of a file read. */
+/**
+ * Pool of large buffers. Allocating a new buffer of a megabyte would double the cost of a file read, and a stream of new
+ * buffers makes V8 run one full collection after another. A full pool drops the sizes that were requested longest ago,
+ * so that buffers which nobody needs cannot keep the others out.
+ */
 export class BufferPool {
   readonly maxBytes: number;
   #pooledBytes = 0;
+  /** By size. The size of the latest request comes last. */
   readonly #free = new Map<number, Uint8Array[]>();
 
   constructor(maxBytes: number) {
@@ -19,13 +24,14 @@ export class BufferPool {
   /** Returns a buffer of at least `size` bytes with arbitrary contents. */
   allocate(size: number): Uint8Array {
     const rounded = roundUp(size);
-    const buffer = this.#free.get(rounded)?.pop();
+    const buffer = rounded > MAX_BUFFER_BYTES ? undefined : this.#request(rounded).pop();
     if (buffer === undefined) return new Uint8Array(rounded);
     this.#pooledBytes -= buffer.length;
     return buffer;
   }
 
   shrinkTo(bytes: number): void {
+    if (this.#pooledBytes <= bytes) return;
     for (const buffers of this.#free.values()) {
       while (this.#pooledBytes > bytes) {
         const buffer = buffers.pop();
@@ -35,12 +41,20 @@ export class BufferPool {
     }
   }
 
+  /** Ignores a buffer of a size that the pool does not hand out. */
   deallocate(buffer: Uint8Array): void {
-    if (buffer.length > MAX_BUFFER_BYTES || this.#pooledBytes + buffer.length > this.maxBytes) return;
     const free = this.#free.get(buffer.length);
-    if (free === undefined) this.#free.set(buffer.length, [buffer]);
-    else free.push(buffer);
+    if (free === undefined) return;
+    free.push(buffer);
     this.#pooledBytes += buffer.length;
+    this.shrinkTo(this.maxBytes);
+  }
+
+  #request(size: number): Uint8Array[] {
+    const free = this.#free.get(size) ?? [];
+    this.#free.delete(size);
+    this.#free.set(size, free);
+    return free;
   }
 }
 

@@ -71,6 +71,28 @@ describe('PartitionTail', () => {
     expect(buffers.size).toBeLessThan(12);
   });
 
+  it.each([
+    ['small blocks', 3, batch(0)],
+    ['blocks of another size', 1, new Uint8Array(700_000)],
+  ])('reuses memory after many partitions have left %s behind', (_, batches, content) => {
+    const { cache, append, write } = scenario(LIMIT_BYTES);
+    const blocks = Array.from({ length: 400 }, () => new PartitionTail(cache, () => batches)).flatMap((tail) =>
+      Array.from({ length: batches }, (_, offset) => {
+        const block = tail.append(content, offset, offset + 1);
+        block.retain();
+        return block;
+      }),
+    );
+    for (const block of blocks) block.release();
+
+    const buffers = new Set<ArrayBufferLike>();
+    for (let offset = 0; offset < 1600; offset += 1) {
+      buffers.add(append().buffer);
+      write(offset + 1);
+    }
+    expect(buffers.size).toBeLessThan(12);
+  });
+
   it('reuses the memory of a removed partition, unless it is not yet written', () => {
     const cache = new TailCache(LIMIT_BYTES);
     const fill = (written: number): Set<ArrayBufferLike> => {

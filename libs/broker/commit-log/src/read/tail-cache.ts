@@ -46,18 +46,22 @@ export class TailCache {
       this.remove(oldest);
       if (oldestOwner.evict(oldest)) this.recycle(oldest);
     }
-    this.#bufferPool.shrinkTo(this.maxBytes + SPARE_BYTES - this.#sizeBytes);
+    this.#shrinkPool();
   }
 
   recycle(block: TailBlock): void {
     block.retire((bytes) => {
-      if (this.#sizeBytes + this.#bufferPool.pooledBytes + bytes.length <= this.maxBytes + SPARE_BYTES)
-        this.#bufferPool.deallocate(bytes);
+      this.#bufferPool.deallocate(bytes);
+      this.#shrinkPool();
     });
   }
 
   remove(block: TailBlock): void {
     if (this.#owners.delete(block)) this.#sizeBytes -= block.sizeBytes;
+  }
+
+  #shrinkPool(): void {
+    this.#bufferPool.shrinkTo(this.maxBytes + SPARE_BYTES - this.#sizeBytes);
   }
 }
 

@@ -6,6 +6,7 @@
  * Call `release` once, when the bytes are no longer used. A frame that is never released is not a leak: its memory is
  * garbage-collected instead of reused.
  */
+import { BufferPool } from '@seatlog/commit-log';
 
 /** Maximum size of a frame that shares a slab. */
 const SLAB_FRAME_BYTES = 65_536;
@@ -38,14 +39,12 @@ interface Slab {
 }
 
 export class FramePool {
-  #current: Slab = createSlab();
-  readonly #idleSlabs: Slab[] = [];
-  readonly #idleBuffers = new Map<number, Uint8Array[]>();
-  #idleBytes = 0;
+  readonly #buffers = new BufferPool(MAX_IDLE_FRAME_BYTES);
+  #current = this.#createSlab();
 
   /** Pooled bytes that no frame uses. */
   get idleBytes(): number {
-    return this.#idleBytes;
+    return this.#buffers.pooledBytes;
   }
 
   lease(size: number): FrameLease {
@@ -55,7 +54,7 @@ export class FramePool {
   }
 
   #leaseFromSlab(size: number): FrameLease {
-    if (this.#current.used + size > SLAB_BYTES) this.#nextSlab();
+    if (this.#current.used + size > SLAB_BYTES) this.#current = this.#createSlab();
     const slab = this.#current;
     const bytes = slab.bytes.subarray(slab.used, slab.used + size);
     slab.used += size;
@@ -63,38 +62,19 @@ export class FramePool {
     return { bytes, release: () => this.#releaseSlab(slab) };
   }
 
-  #nextSlab(): void {
-    const idle = this.#idleSlabs.pop();
-    if (idle !== undefined) this.#idleBytes -= SLAB_BYTES;
-    this.#current = idle ?? createSlab();
+  #createSlab(): Slab {
+    return { bytes: this.#buffers.allocate(SLAB_BYTES), used: 0, leases: 0 };
   }
 
   #releaseSlab(slab: Slab): void {
     slab.leases -= 1;
     if (slab.leases > 0) return;
     slab.used = 0;
-    if (slab === this.#current || this.#idleBytes + SLAB_BYTES > MAX_IDLE_FRAME_BYTES) return;
-    this.#idleSlabs.push(slab);
-    this.#idleBytes += SLAB_BYTES;
+    if (slab !== this.#current) this.#buffers.deallocate(slab.bytes);
   }
 
   #leaseBuffer(size: number): FrameLease {
-    const capacity = 2 ** Math.ceil(Math.log2(size));
-    const idle = this.#idleBuffers.get(capacity)?.pop();
-    if (idle !== undefined) this.#idleBytes -= capacity;
-    const buffer = idle ?? Buffer.allocUnsafeSlow(capacity);
-    return { bytes: buffer.subarray(0, size), release: () => this.#releaseBuffer(buffer) };
+    const buffer = this.#buffers.allocate(2 ** Math.ceil(Math.log2(size)));
+    return { bytes: buffer.subarray(0, size), release: () => this.#buffers.deallocate(buffer) };
   }
-
-  #releaseBuffer(buffer: Uint8Array): void {
-    if (this.#idleBytes + buffer.length > MAX_IDLE_FRAME_BYTES) return;
-    const idleBuffers = this.#idleBuffers.get(buffer.length) ?? [];
-    idleBuffers.push(buffer);
-    this.#idleBuffers.set(buffer.length, idleBuffers);
-    this.#idleBytes += buffer.length;
-  }
-}
-
-function createSlab(): Slab {
-  return { bytes: Buffer.allocUnsafeSlow(SLAB_BYTES), used: 0, leases: 0 };
 }
