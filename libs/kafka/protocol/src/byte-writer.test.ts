@@ -62,6 +62,19 @@ describe('ByteWriter', () => {
     expect(new ByteReader(writer.toBytes()).int32()).toBe(5000);
   });
 
+  it('keeps ids apart that differ in one byte, in any order', () => {
+    const id = fc.tuple(fc.nat(15), fc.nat(3)).map(([at, value]) => Buffer.alloc(16).fill(value, at, at + 1));
+    fc.assert(
+      fc.property(fc.array(id), (ids) => {
+        const texts = ids.map((bytes) => new ByteReader(bytes).uuid());
+        const writer = new ByteWriter();
+        for (const text of texts) writer.uuid(text);
+        expect(texts).toEqual(ids.map((bytes) => bytes.toString('base64url')));
+        expect(toHex(writer.toBytes())).toBe(toHex(Buffer.concat(ids)));
+      }),
+    );
+  });
+
   it('accepts only ids with 22 characters', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
