@@ -26,7 +26,7 @@ export type {
   TlsSettings,
 } from './network.ts';
 export { errorMessage, hasCode } from './node-errors.ts';
-export { remainingChunks } from './node-file-handle.ts';
+export { remainingChunks, totalLength } from './node-file-handle.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { OperationError } from './operation-error.ts';
 export { watchParent } from './parent-watch.ts';

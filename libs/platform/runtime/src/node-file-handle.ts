@@ -103,7 +103,7 @@ export class NodeFileHandle implements FileHandle {
   }
 }
 
-function totalLength(chunks: readonly Uint8Array[]): number {
+export function totalLength(chunks: readonly Uint8Array[]): number {
   let total = 0;
   for (const chunk of chunks) total += chunk.length;
   return total;

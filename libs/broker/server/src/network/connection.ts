@@ -7,7 +7,7 @@
  * its responses, no further request starts (F47).
  */
 import { ByteWriter, FrameSplitter, ProtocolError } from '@seatlog/kafka-protocol';
-import type { ByteReceiver, ByteStream, Clock } from '@seatlog/runtime';
+import { type ByteReceiver, type ByteStream, type Clock, totalLength } from '@seatlog/runtime';
 import { nextTick } from '@seatlog/runtime/real-time';
 import { type Authenticator, Exchange } from './exchange.ts';
 import { BorrowedFrame, type FrameLease, type FramePool } from './frame-pool.ts';
@@ -245,7 +245,10 @@ export class Connection implements ByteReceiver {
       if (this.#outputBytes >= LARGE_OUTPUT_BYTES) this.#sealOutput();
       head = this.#inFlight[0];
     }
-    if (this.#outgoing.length > 0 && !this.#isStarting && !this.#isReceiving) this.#flush();
+    // A small response waits only if a further one could share its write.
+    const isLast = head === undefined && this.#waiting.length === 0;
+    if ((isLast || this.#outgoing.length > 0) && !this.#isStarting && !this.#isReceiving) this.#flush();
+    if (isLast) return;
     this.#startWaiting();
     this.#scheduleFlush();
   }
@@ -384,19 +387,31 @@ export class Connection implements ByteReceiver {
     this.#lastActivity = this.#owner.clock.monotonic();
     const outgoing = this.#outgoing;
     this.#outgoing = [];
-    for (const write of outgoing) {
-      this.#writes.push(write);
-      stream.write(write.output.toChunks(), write.bytes, this.#written);
-    }
+    for (const write of outgoing) this.#send(stream, write);
+    this.#closeIfDrained();
+  }
+
+  /** The socket usually takes a small write at once. It then needs no callback, unless requests wait for its end. */
+  #send(stream: ByteStream, write: ResponseWrite): void {
+    const chunks = write.output.toChunks();
+    const mayEndNow = write.bytes <= MAX_OUTPUT_BYTES && this.#writes.length === 0 && this.#waiting.length === 0;
+    const rest = mayEndNow ? (stream.writeNow?.(chunks) ?? chunks) : chunks;
+    if (rest.length === 0) return this.#finish(write);
+    this.#writes.push(write);
+    return stream.write(rest, totalLength(rest), this.#written);
+  }
+
+  #finish({ bytes, exchanges }: ResponseWrite): void {
+    this.#unsentBytes -= bytes;
+    this.#owner.onUnsentBytesChanged(-bytes);
+    for (const exchange of exchanges) exchange.finished();
   }
 
   readonly #written = (): void => {
     const write = this.#writes.shift();
     if (write === undefined) return;
-    this.#unsentBytes -= write.bytes;
-    this.#owner.onUnsentBytesChanged(-write.bytes);
     this.#lastActivity = this.#owner.clock.monotonic();
-    for (const exchange of write.exchanges) exchange.finished();
+    this.#finish(write);
     if (!this.#isOpen) return;
     this.#startWaiting();
     this.#flush();

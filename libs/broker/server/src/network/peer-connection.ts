@@ -21,7 +21,7 @@ import {
   type SaslClient,
   type SaslTransport,
 } from '@seatlog/kafka-protocol';
-import { backoffMs, type ByteStream, type Cancel, type ConnectingReceiver } from '@seatlog/runtime';
+import { backoffMs, type ByteStream, type Cancel, type ConnectingReceiver, totalLength } from '@seatlog/runtime';
 import type { Peer, PeerChannelLimits, PeerChannelOptions, PeerOutcome } from './peer-channel.ts';
 
 const READ_BYTES = 65_536;
@@ -282,9 +282,8 @@ function reusedMemory(): (size: number) => Uint8Array {
 }
 
 function write(stream: ByteStream, { frame }: PeerRequest): void {
-  let bytes = 0;
-  for (const part of frame) bytes += part.length;
-  stream.write(frame, bytes, () => {});
+  const rest = stream.writeNow?.(frame) ?? frame;
+  if (rest.length > 0) stream.write(rest, totalLength(rest), () => {});
 }
 
 /** A protocol violation by the peer, because responses must arrive in the order of the requests. */

@@ -1,5 +1,5 @@
 import type { FileRegion } from '@seatlog/commit-log';
-import { type ByteStream, type Clock, errorMessage } from '@seatlog/runtime';
+import { type ByteStream, type Clock, errorMessage, totalLength } from '@seatlog/runtime';
 import { nextTick } from '@seatlog/runtime/real-time';
 import type { SystemCalls } from './system-calls.ts';
 
@@ -100,8 +100,7 @@ export class ZeroCopyStream implements ByteStream {
   }
 
   #writeAndWait(parts: readonly Uint8Array[]): true {
-    const bytes = parts.reduce((sum, { length }) => sum + length, 0);
-    this.#stream.write(parts, bytes, this.#send);
+    this.#stream.write(parts, totalLength(parts), this.#send);
     return true;
   }
 
