@@ -5,6 +5,7 @@
  * `passThrough` adds large byte ranges without a copy, and `toChunks` returns them in order with the written parts. Do
  * not modify these ranges until the chunks have been sent.
  */
+import { Buffer } from 'node:buffer';
 import { MAX_STRING_BYTES } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { writeUuid } from './uuid.ts';

@@ -94,7 +94,8 @@ export class FrameSplitter {
 
   #isReceiveBuffer(memory: Uint8Array): boolean {
     const frame = this.#frame;
-    return frame?.buffer === memory.buffer && frame.byteOffset + this.#receivedBytes === memory.byteOffset;
+    if (frame === null) return false;
+    return frame.buffer === memory.buffer && frame.byteOffset + this.#receivedBytes === memory.byteOffset;
   }
 
   #readSize(memory: Uint8Array, from: number, length: number): number {

@@ -21,7 +21,9 @@ export const timersOf = (node: Pick<typeof globalThis, 'setTimeout' | 'clearTime
       }, stepMs);
     };
     arm(Math.max(0, delayMs));
-    return () => node.clearTimeout(timer);
+    // Node keeps a list for each delay. It deletes an empty one, only to create it for the next request, unless the
+    // timer is unreferenced.
+    return () => node.clearTimeout(timer.unref());
   },
 });
 

@@ -123,7 +123,8 @@ export class ReplicaFetcherManager {
   }
 
   #fetcherByRequest(requestId: number): ReplicaFetcher | undefined {
-    return [...this.#fetchers.values()].find((fetcher) => fetcher.inFlightRequestId === requestId);
+    for (const fetcher of this.#fetchers.values()) if (fetcher.inFlightRequestId === requestId) return fetcher;
+    return undefined;
   }
 
   #close(fetcher: ReplicaFetcher, effects: FetcherEffect[]): void {

@@ -84,18 +84,26 @@ export class ReplicaFetcher {
     const { waitMaxMs, minBytes, maxBytes, responseMaxBytes } = this.#settings;
     for (const follower of due) {
       const { topicId, partition } = follower.identity;
+      const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = follower.startFetch(requestId);
       this.#session.set(follower, topicId, {
         partition,
         partitionMaxBytes: maxBytes,
-        ...follower.startFetch(requestId),
+        currentLeaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        logStartOffset,
       });
     }
+    const { sessionId, sessionEpoch, topics, forgottenTopicsData } = this.#session.nextRequest('topicId');
     const request = {
       replicaState: { replicaId: replica.brokerId, replicaEpoch: replica.brokerEpoch },
       maxWaitMs: waitMaxMs,
       minBytes,
       maxBytes: responseMaxBytes,
-      ...this.#session.nextRequest('topicId'),
+      sessionId,
+      sessionEpoch,
+      topics,
+      forgottenTopicsData,
     };
     this.#inFlightRequestId = requestId;
     effects.push({ type: 'send-fetch', fetcher: this.identity, requestId, request });
