@@ -49,7 +49,7 @@ x-broker: &broker
   image: seatlog-broker:0.14.0
   pull_policy: never
   # The stagehand lets the control room pause and kill the program after it. A public shop runs that program alone.
-  command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, apps/broker/src/main.ts]
+  command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, --no-memory-reducer, apps/broker/src/main.ts]
   deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
   # Three times the usual share, because each order waits for the brokers.
   cpu_shares: 3072

@@ -69,7 +69,7 @@ COPY --from=broker-packages /app ./
 COPY libs libs
 COPY apps/broker apps/broker
 EXPOSE 9092
-CMD ["node", "apps/broker/src/main.ts"]
+CMD ["node", "--no-memory-reducer", "apps/broker/src/main.ts"]
 
 # The stage starts further workers, so this image has their program too.
 FROM runtime AS tools

@@ -25,3 +25,10 @@ it.each(['docker-compose.yml', 'infra/docker/Dockerfile', 'infra/kubernetes/tick
     expect(read(file)).toMatch(/--no-memory-reducer.*apps\/booking-api\/dist\/main\.js/);
   },
 );
+
+it.each(['docker-compose.yml', 'infra/docker/Dockerfile', 'docs/cluster.md'])(
+  '%s starts the broker without the memory reducer',
+  (file) => {
+    expect(read(file)).toMatch(/--no-memory-reducer.*apps\/broker\/src\/main\.ts/);
+  },
+);

@@ -14,6 +14,8 @@ import { untilHttpOk } from './until.ts';
 
 /** Includes recovery of the logs after a crash. */
 const BROKER_START_DEADLINE_MS = 60_000;
+/** After a few quiet seconds, V8's memory reducer discards compiled code, and the next records cost twice as much. */
+const KEEP_COMPILED_CODE = '--no-memory-reducer';
 
 export interface LocalBrokerPorts {
   readonly kafka?: number;
@@ -72,7 +74,7 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
     name,
     command: process.execPath,
     get args() {
-      return [...(options.nodeArguments ?? []), ...launchOf('broker', name).args, '--config', file];
+      return [KEEP_COMPILED_CODE, ...(options.nodeArguments ?? []), ...launchOf('broker', name).args, '--config', file];
     },
     environment: childEnvironment({}),
     dataDirectory,
