@@ -94,6 +94,30 @@ describe('open arrivals', () => {
     expect(started).toEqual([0, 2, 3]);
   });
 
+  it('become due only in the turns of the timer, and only so many in each', async () => {
+    const clock = new ManualClock();
+    const wakes: (() => void)[] = [];
+    const started: number[] = [];
+    const arrivals = new OpenArrivals({
+      clock,
+      timers: { schedule: (_, action) => (wakes.push(action), () => undefined) },
+      schedule: arrivalSchedule('constant', 10, 1),
+      maxInFlight: 10,
+      maxPerTurn: 3,
+      start: async ({ index }) => void started.push(index),
+      onDropped: () => undefined,
+    });
+    void arrivals.run();
+    clock.advance(500);
+    await settled();
+    expect(started).toEqual([0]);
+    wakes.at(-1)?.();
+    await settled();
+    expect(started).toEqual([0, 1, 2, 3]);
+    wakes.at(-1)?.();
+    expect(started).toEqual([0, 1, 2, 3, 4, 5]);
+  });
+
   it('are complete when each has ended or was dropped', async () => {
     const { clock, run, end, hasEnded } = scenario({ rate: 2, seconds: 1, maxInFlight: 1 });
     run();

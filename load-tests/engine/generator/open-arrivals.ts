@@ -23,6 +23,8 @@ export interface OpenArrivalsOptions {
   readonly maxInFlight: number;
   /** Default: `MAX_START_DELAY_MS`. */
   readonly maxDelayMs?: number;
+  /** Further due arrivals wait for the next turn of the event loop, which counts as lateness. Default: no limit. */
+  readonly maxPerTurn?: number;
   readonly start: (arrival: Arrival) => Promise<void>;
   /** Called when a due arrival is noticed. `latenessMs` is the delay that the generator adds to each latency. */
   readonly onDue?: (arrival: Arrival, latenessMs: number) => void;
@@ -81,14 +83,25 @@ export class OpenArrivals {
     return index < schedule.count ? { index, scheduledAt: (this.#startedAt ?? 0) + schedule.at(index) } : null;
   }
 
+  /**
+   * Only the timer lets arrivals become due. Node.js sends nothing on a new connection while it keeps reading responses,
+   * so a burst of responses would otherwise open thousands of silent connections.
+   */
   #turn(): void {
-    const { clock, onDue, onDropped, maxInFlight, start, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
+    const { clock, onDue, maxPerTurn = Infinity } = this.#options;
     const now = clock.monotonic();
-    for (let next = this.#next; next !== null && next.scheduledAt <= now; next = this.#next) {
+    const end = (this.#next?.index ?? 0) + maxPerTurn;
+    for (let next = this.#next; next !== null && next.index < end && next.scheduledAt <= now; next = this.#next) {
       this.#next = this.#arrivalAt(next.index + 1);
       this.#due.push(next);
       onDue?.(next, now - next.scheduledAt);
     }
+    this.#startDue();
+  }
+
+  #startDue(): void {
+    const { clock, onDropped, maxInFlight, start, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
+    const now = clock.monotonic();
     for (let arrival = this.#due[this.#first]; arrival !== undefined; arrival = this.#due[this.#first]) {
       const isLate = now - arrival.scheduledAt > maxDelayMs;
       if (!isLate && this.#inFlight >= maxInFlight) break;
@@ -117,12 +130,12 @@ export class OpenArrivals {
 
   readonly #onEnded = (): void => {
     this.#inFlight -= 1;
-    this.#turn();
+    this.#startDue();
   };
 
   /**
    * Schedules the next turn for the next arrival, or for the time at which the first waiting one must be dropped. The
-   * end of an arrival triggers a turn by itself.
+   * end of an arrival starts a waiting one by itself.
    */
   #scheduleTurn(): void {
     const { clock, timers, maxDelayMs = MAX_START_DELAY_MS } = this.#options;

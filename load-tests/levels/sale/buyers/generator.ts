@@ -40,6 +40,12 @@ const ORDERS_INTERVAL_MS = 25;
 /** After `stop`, requests in flight get this long for their responses. */
 const STOP_GRACE_MS = 1000;
 
+/**
+ * A real buyer sends the order as soon as the connection is open, but Node.js sends it in the next turn. After a long turn,
+ * the shop would wait for the generator, and that would count as the shop's time.
+ */
+const CONNECTIONS_PER_TURN = 32;
+
 /** A queue lets few orders through, so the warm-up of a crowd orders without one for this share of its time. */
 const ORDERING_SHARE = 0.7;
 
@@ -216,6 +222,7 @@ export class Generator {
       schedule,
       maxInFlight: connection === 'visit' ? this.#connectionLimit : schedule.count,
       ...(connection === 'browser' && { maxDelayMs: Infinity }),
+      ...(settings.crowd === 'on' && { maxPerTurn: CONNECTIONS_PER_TURN }),
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: () => tally.dropped(),
       start: (arrival) => {
