@@ -6,6 +6,7 @@ import { addFailures, explain, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
+const REASONS_TO_GIVE_UP: ReadonlySet<string> = new Set(Object.values(GAVE_UP));
 
 export type TallySecond = Pick<
   SeriesPoint,
@@ -52,14 +53,14 @@ export class Tally {
   readonly #latencies = byLatency(() => LatencyHistogram.empty());
   readonly #ofSecond = LatencyHistogram.empty();
   readonly #failures = new Map<string, { reason: string; count: number; explanation: string }>();
-  readonly #buyerFailures = new Map<string, Failure>();
+  readonly #buyerFailures = new Map<string, { reason: string; count: number; explanation: string }>();
   #failuresOfSecond = new Map<string, number>();
   #previous = { offered: 0, acked: 0 };
 
   dropped(): void {
     this.counts.dropped += 1;
     this.#failed(NOT_SENT);
-    this.#failedBuyer(NOT_SENT, explain(NOT_SENT));
+    this.#failedBuyer(NOT_SENT, () => explain(NOT_SENT));
   }
 
   /** Records why a buyer has failed: for a reason of `GAVE_UP`, or else because of the last request that failed. */
@@ -67,13 +68,13 @@ export class Tally {
     const code = lastFailure && reasonOf(lastFailure);
     if (why === GAVE_UP.payment) {
       this.#failed(PAYMENT_UNDECIDED);
-      return this.#failedBuyer(PAYMENT_UNDECIDED, why);
+      return this.#failedBuyer(PAYMENT_UNDECIDED, () => why);
     }
     // A buyer also leaves the queue if its requests keep failing.
-    const isOwn = why !== GAVE_UP.queue && Object.values<string>(GAVE_UP).includes(why);
-    if (isOwn || !code) return this.#failedBuyer(why, why);
+    const isOwn = why !== GAVE_UP.queue && REASONS_TO_GIVE_UP.has(why);
+    if (isOwn || !code) return this.#failedBuyer(why, () => why);
     if (lastFailure.status === null) this.count('noResponseBuyers');
-    this.#failedBuyer(code, explain(code, lastFailure));
+    this.#failedBuyer(code, () => explain(code, lastFailure));
   }
 
   /** Call it for every request, including retries. Returns whether it has failed. */
@@ -147,10 +148,11 @@ export class Tally {
     };
   }
 
-  #failedBuyer(reason: string, explanation: string): void {
+  #failedBuyer(reason: string, explainIt: () => string): void {
     const known = this.#buyerFailures.get(reason);
-    if (known !== undefined || this.#buyerFailures.size < MAX_CODES)
-      this.#buyerFailures.set(reason, { reason, explanation, ...known, count: (known?.count ?? 0) + 1 });
+    if (known !== undefined) known.count += 1;
+    else if (this.#buyerFailures.size < MAX_CODES)
+      this.#buyerFailures.set(reason, { reason, explanation: explainIt(), count: 1 });
   }
 
   #failed(code: string, response?: ApiResponse | NoResponse): void {
