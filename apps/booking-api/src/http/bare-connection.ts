@@ -47,12 +47,17 @@ export class BareConnection {
 
   /** Reads what has arrived, without waiting. Returns false if the client has closed or reset the connection. */
   read(): boolean {
+    // A read that finds nothing throws, and the stack trace would cost more than the rest of a refusal.
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
     try {
       const length = readSync(this.#handle.fd, readBuffer);
       this.received += readBuffer.toString('latin1', 0, length);
       return length > 0;
     } catch (error) {
       return (error as NodeJS.ErrnoException).code === 'EAGAIN';
+    } finally {
+      Error.stackTraceLimit = stackTraceLimit;
     }
   }
 
