@@ -1,13 +1,17 @@
 /** The stored responses are the only other copy of an order that waits in the log (T17). They expire with their keys. */
 import { decodeAcceptance, type PlacedOrder, readStatusToken } from '@seatlog/booking';
-import { requestKey } from './keys.ts';
+import { eventIdOfKey, requestKey } from './keys.ts';
 import { type RedisClient, scanKeys } from './redis-connection.ts';
 
 export type AcceptedOrder = PlacedOrder & { readonly paymentReference: string | null };
 
-export async function* scanAcceptedOrders(redis: RedisClient): AsyncIterable<readonly AcceptedOrder[]> {
+export async function* scanAcceptedOrders(
+  redis: RedisClient,
+  eventIds?: ReadonlySet<string>,
+): AsyncIterable<readonly AcceptedOrder[]> {
   for await (const keys of scanKeys(redis, { match: requestKey('*', '*', '*'), type: 'hash' })) {
-    const requests = await Promise.all(keys.map((key) => redis.hgetall(key)));
+    const wanted = keys.filter((key) => eventIds?.has(eventIdOfKey(key)) ?? true);
+    const requests = await Promise.all(wanted.map((key) => redis.hgetall(key)));
     yield requests.flatMap((request) => {
       const order = orderOf(responseOf(request));
       return order === null ? [] : { ...order, paymentReference: request['payment'] || null };

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { encodeAcceptance, signStatusToken } from '@seatlog/booking';
+import { encodeAcceptance, eventIdOf, signStatusToken } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { requestKey, seatKey, tagOf } from './keys.ts';
@@ -81,6 +81,11 @@ describe.each(topologies)('idempotency key (%s)', (topology) => {
       { ...ann, paymentReference: 'pay-ann' },
       { ...bob, paymentReference: null },
     ]);
+    const ordersOf = async (eventId: string) =>
+      (await Array.fromAsync(fixture.lock.acceptedOrders(new Set([eventId])))).flat();
+    const eventId = eventIdOf(SEAT);
+    expect(await ordersOf(eventId)).toHaveLength(2);
+    expect(await ordersOf(eventId.slice(0, -1))).toEqual([]);
   });
 
   it('applies many decisions in their order, also across scripts', async () => {

@@ -15,6 +15,11 @@ export function tagsOf({ isCluster }: RedisClient, eventId: string, seatIds: Ite
   return isCluster ? [...new Set(Array.from(seatIds, sectionOf))] : [eventId];
 }
 
+/** Each hash tag begins with the id of its event. */
+export function eventIdOfKey(key: string): string {
+  return /\{([^:}]*)/.exec(key)?.[1] ?? '';
+}
+
 export function seatKey(tag: string, seatId: string): string {
   return `seatlog:{${tag}}:seat:${seatLabelOf(seatId)}`;
 }

@@ -160,9 +160,12 @@ export class SeatLock {
     return this.#orders.complete(attempt, response, paymentReference);
   }
 
-  /** Scans all keys, and yields the orders of the stored responses in pages. An order can appear several times. */
-  acceptedOrders(): AsyncIterable<readonly AcceptedOrder[]> {
-    return scanAcceptedOrders(this.#redis);
+  /**
+   * Scans all keys, and yields the orders of the stored responses in pages: of these events, or of all. An order can
+   * appear several times.
+   */
+  acceptedOrders(eventIds?: ReadonlySet<string>): AsyncIterable<readonly AcceptedOrder[]> {
+    return scanAcceptedOrders(this.#redis, eventIds);
   }
 
   /**

@@ -28,14 +28,12 @@ export async function collectLocks(redisUrl: string, seatIds: readonly string[])
 
 /** Without `eventIds`, it reads the orders of all events. */
 export async function collectAccepted(redisUrl: string, eventIds?: readonly string[]): Promise<AcceptedFact[]> {
-  const wanted = eventIds && new Set(eventIds);
   const locks = await connect(redisUrl);
   try {
     // A scan can return a key twice.
     const found = new Map<string, AcceptedFact>();
-    for await (const orders of locks.acceptedOrders()) {
+    for await (const orders of locks.acceptedOrders(eventIds && new Set(eventIds))) {
       for (const { orderId, eventId, seats } of orders) {
-        if (wanted?.has(eventId) === false) continue;
         const reservationIds = seats.map(({ seatId }) => reservationIdOf(orderId, seatId));
         found.set(orderId, { orderId, eventId, reservationIds });
       }

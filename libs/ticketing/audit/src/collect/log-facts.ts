@@ -7,7 +7,14 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
-import { type Admin, batchesUntil, type Codec, type ConsumedRecord, type KafkaClient } from '@seatlog/kafka-client';
+import {
+  type Admin,
+  batchesUntil,
+  type Codec,
+  type ConsumedRecord,
+  type KafkaClient,
+  string,
+} from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import { attemptOf } from '@seatlog/payments';
 import { listPartitions } from '@seatlog/recovery';
@@ -45,18 +52,24 @@ export async function collectLog(
   const readValues = <V>(
     { name, value: codec }: { readonly name: string; readonly value: Codec<never, V> },
     isWanted: (value: V) => boolean,
+    mayBeWanted: (record: ConsumedRecord) => boolean = () => true,
   ) =>
     read(name, scope?.since ?? 0, (record) => {
+      if (scope !== undefined && !mayBeWanted(record)) return undefined;
       const value = decodeValue(record, codec, resolved);
       return value !== undefined && (scope === undefined || isWanted(value)) ? value : undefined;
     });
   const eventIds = new Set(scope?.eventIds);
   const isOfEvents = ({ eventId }: { readonly eventId: string }): boolean => eventIds.has(eventId);
+  const mayBeOfEvents = (record: ConsumedRecord): boolean => {
+    const eventId = uncheckedEventId(record);
+    return typeof eventId !== 'string' || eventIds.has(eventId);
+  };
   return {
-    reservationEvents: await readValues(reservationEvents, isOfEvents),
-    refundEvents: await readValues(refundEvents, isOfEvents),
+    reservationEvents: await readValues(reservationEvents, isOfEvents, mayBeOfEvents),
+    refundEvents: await readValues(refundEvents, isOfEvents, mayBeOfEvents),
     payments: await readValues(simulatedPayments, paymentFilter(eventIds, scope?.references ?? [])),
-    waitingRoom: await readValues(waitingRoom, isOfEvents),
+    waitingRoom: await readValues(waitingRoom, isOfEvents, mayBeOfEvents),
     deadLetters: await read(reservationDeadLetters.name, 0, originOf),
     firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
     truncatedTopics,
@@ -75,6 +88,15 @@ function paymentFilter(eventIds: ReadonlySet<string>, references: readonly strin
 
 /** Returns undefined for a record that is not needed. */
 type Select<V> = (record: ConsumedRecord) => V | undefined;
+
+/** Most records belong to other scopes, and checking a record costs several times as much as parsing it. */
+function uncheckedEventId({ valueBytes }: ConsumedRecord): unknown {
+  try {
+    return (JSON.parse(string.decode(valueBytes)) as { readonly eventId?: unknown }).eventId;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Returns undefined for a foreign record. If a service has parked it, that is reported separately. */
 function decodeValue<V>(record: ConsumedRecord, codec: Codec<never, V>, resolved: ReadonlySet<string>): V | undefined {
