@@ -21,11 +21,11 @@ export function csvFile(header: readonly string[], parts: Parts, mark: DecimalMa
     ...FORMAT,
     delimiter: mark === 'comma' ? ';' : ',',
     cast: {
-      // A negative number is no formula.
-      object: ({ decimal }: Record<string, unknown>) => ({
-        value: String(decimal).replace('.', mark === 'comma' ? ',' : '.'),
-        escape_formulas: false,
-      }),
+      // A negative number is no formula. Only it gets options of its own, because they cost more than a whole row.
+      object: ({ decimal }: Record<string, unknown>) => {
+        const value = String(decimal).replace('.', mark === 'comma' ? ',' : '.');
+        return value.startsWith('-') ? { value, escape_formulas: false } : value;
+      },
     },
   };
   async function* write(): AsyncIterable<string> {

@@ -159,12 +159,20 @@ export class TicketRepository {
   }
 }
 
+/** Reads two parts at a time, so that PostgreSQL and this process do not wait for each other. */
 async function* inParts<Part>(
   orders: readonly { readonly id: string }[],
   read: (orderIds: readonly string[]) => Promise<Part>,
 ): AsyncIterable<Part> {
-  for (let start = 0; start < orders.length; start += ORDERS_PER_READ) {
-    yield await read(orders.slice(start, start + ORDERS_PER_READ).map(({ id }) => id));
+  const readFrom = (start: number): Promise<Part> | null =>
+    start < orders.length ? read(orders.slice(start, start + ORDERS_PER_READ).map(({ id }) => id)) : null;
+  let next = readFrom(0);
+  for (let start = ORDERS_PER_READ; next !== null; start += ORDERS_PER_READ) {
+    const current = next;
+    next = readFrom(start);
+    // The caller gets the error when it asks for that part, which it may never do.
+    next?.catch(() => {});
+    yield await current;
   }
 }
 
