@@ -1,5 +1,5 @@
 /** One crowd of buyers, who arrive at a constant rate whether or not the earlier ones have their responses. */
-import { arrivalSchedule, OpenArrivals } from '@seatlog/load-tests/instruments';
+import { arrivalSchedule, CONNECTIONS_PER_TURN, OpenArrivals } from '@seatlog/load-tests/instruments';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { percentile } from '../runner/report.ts';
 
@@ -39,6 +39,7 @@ export async function sendCrowd(
     timers: systemTimers,
     schedule: arrivalSchedule('constant', rate, seconds),
     maxInFlight: Infinity,
+    maxPerTurn: CONNECTIONS_PER_TURN,
     start: ({ scheduledAt }) => buy(scheduledAt),
     onDropped: () => (noResponse += 1),
   }).run();

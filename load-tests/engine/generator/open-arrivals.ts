@@ -9,6 +9,11 @@ import type { Cancel, Clock, Timers } from '@seatlog/runtime';
 import type { ArrivalSchedule } from './arrival-schedule.ts';
 
 export const MAX_START_DELAY_MS = 1000;
+/**
+ * The `maxPerTurn` of buyers who each open a connection. A real buyer sends the order at once, but Node.js sends it in the
+ * next turn. After a long turn, the shop would wait for the generator, and that would count as the shop's time.
+ */
+export const CONNECTIONS_PER_TURN = 32;
 
 export interface Arrival {
   readonly index: number;

@@ -16,7 +16,7 @@ import {
   type SiteOptions,
 } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../../engine/generator/arrival-schedule.ts';
-import { type Arrival, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
+import { type Arrival, CONNECTIONS_PER_TURN, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
 import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
@@ -39,12 +39,6 @@ const SAMPLE_INTERVAL_MS = 200;
 const ORDERS_INTERVAL_MS = 25;
 /** After `stop`, requests in flight get this long for their responses. */
 const STOP_GRACE_MS = 1000;
-
-/**
- * A real buyer sends the order as soon as the connection is open, but Node.js sends it in the next turn. After a long turn,
- * the shop would wait for the generator, and that would count as the shop's time.
- */
-const CONNECTIONS_PER_TURN = 32;
 
 /** A queue lets few orders through, so the warm-up of a crowd orders without one for this share of its time. */
 const ORDERING_SHARE = 0.7;
