@@ -31,6 +31,8 @@ it('publishes the medians of a spike', () => {
 });
 
 it('says that a Kafka that has not warmed up favours Seatlog', () => {
-  expect(headline({ kafka: resultOf({ readIsWarm: 1, writeIsWarm: 0 }) })).toContain('favours Seatlog');
-  expect(headline({ kafka: resultOf({ readIsWarm: 1, writeIsWarm: 1 }) })).not.toContain('favours Seatlog');
+  expect(headline({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 0 }) })).toContain(
+    'for "1 KiB, synced", which favours Seatlog',
+  );
+  expect(headline({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 1 }) })).not.toContain('favours Seatlog');
 });

@@ -5,7 +5,7 @@ import { describeMachine, fingerprint, markdownTable, medianAndRange } from '@se
 import { repositoryRoot } from '@seatlog/local-stack';
 import { KAFKA_VERSION } from '../kafka/kafka-tools.ts';
 import { median, percent, thousands } from '../runner/report.ts';
-import { ARRIVAL_SECONDS, type FigureName, type Result, type Results } from './measurements.ts';
+import { ARRIVAL_SECONDS, type FigureName, KAFKA_ROWS, type Result, type Results } from './measurements.ts';
 
 type Row = readonly string[];
 type Format = (value: number) => string;
@@ -77,11 +77,18 @@ ${treatment('peer')}.`;
 function kafkaSentences(kafka: Result): string {
   const speed = (name: string): string => `**${typical(kafka, name, ratio)} times**`;
   const share = (name: string): string => typical(kafka, name, percent);
-  const isWarm = kafka.runs.every((run) => run['readIsWarm'] === 1 && run['writeIsWarm'] === 1);
-  const caveat = isWarm ? '' : '\nThis comparison favours Seatlog, because Kafka had not finished warming up.';
-  return `**The broker.** Three brokers write ${speed('writeRatio')} and read ${speed('readRatio')} as fast as three nodes of Apache Kafka ${KAFKA_VERSION} do
-in Kafka's best round, when all nodes and the client share ${fingerprint().cores} cores. They need ${share('writeCpuRatio')} of Kafka's CPU time for writing,
-${share('readCpuRatio')} for reading, and ${share('writeMemoryRatio')} of its memory.${caveat}`;
+  const cold = coldRows(kafka);
+  const caveat =
+    cold.length === 0 ? '' : `\nKafka had not finished warming up for ${cold.join(' and ')}, which favours Seatlog.`;
+  return `**The broker.** Three brokers that sync each batch, as the shop's do, write ${speed('synced rateRatio')} as fast as three nodes of
+Apache Kafka ${KAFKA_VERSION} do in Kafka's best round, when all nodes and the client share ${fingerprint().cores} cores. They need ${share('synced cpuRatio')} of Kafka's
+CPU time for that, ${share('single-synced cpuRatio')} for single small records, ${share('consume cpuRatio')} for reading, and ${share('synced memoryRatio')} of its memory.${caveat}`;
+}
+
+function coldRows(kafka: Result): string[] {
+  return Object.entries(KAFKA_ROWS)
+    .filter(([row]) => valuesOf(kafka, `${row} isWarm`).includes(0))
+    .map(([, label]) => `"${label}"`);
 }
 
 function saleBlock(sale: Result): string {
@@ -119,24 +126,27 @@ ${table}`;
 }
 
 function kafkaBlock(kafka: Result): string {
-  const row = (label: string, name: string, format?: Format): Row => [
-    label,
-    figure(kafka, `read${name}`, format),
-    figure(kafka, `write${name}`, format),
-  ];
-  return withMethod(kafka, [
-    ['', 'reading', 'writing'],
-    row('Seatlog, records per second', 'Own'),
-    row(`Kafka ${KAFKA_VERSION}, records per second`, 'Peer'),
-    row("Kafka's best round", 'PeerBest'),
-    row("Seatlog's rate, relative to that round", 'Ratio', ratio),
-    row("Seatlog's CPU time, relative to Kafka's lowest", 'CpuRatio', ratio),
-    row("Seatlog's memory, MiB", 'OwnMemory'),
-    row("Kafka's memory, MiB", 'PeerMemory'),
-    row("Seatlog's memory, relative to Kafka's", 'MemoryRatio', ratio),
-    row('rounds of the warm-up', 'WarmUpRounds'),
-    row("the part of Kafka's CPU time that still went into compiling its code, %", 'CompilerPercent'),
+  const table = withMethod(kafka, [
+    [
+      'work',
+      'records per second',
+      "times Kafka's",
+      'CPU time per record, µs',
+      "times Kafka's",
+      'rounds of the warm-up',
+    ],
+    ...Object.entries(KAFKA_ROWS).map(([row, label]) => [
+      label,
+      figure(kafka, `${row} rate`),
+      figure(kafka, `${row} rateRatio`, ratio),
+      figure(kafka, `${row} cpuMicros`, (micros) => micros.toPrecision(3)),
+      figure(kafka, `${row} cpuRatio`, ratio),
+      figure(kafka, `${row} warmUpRounds`),
+    ]),
   ]);
+  return `While they write and sync, Seatlog's nodes use ${typical(kafka, 'synced memory')} MiB of memory, and those of Kafka ${KAFKA_VERSION} use ${typical(kafka, 'synced peerMemory')} MiB.
+
+${table}`;
 }
 
 function followersBlock(followers: Result): string {

@@ -41,6 +41,16 @@ const crowdRate = ({ isSmall }: Options): number => (isSmall ? 20 : 3000);
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
 export const ARRIVAL_SECONDS = 60;
 
+/** The published rows of the benchmark `kafka`, with their labels. */
+export const KAFKA_ROWS = {
+  'acks-all': '1 KiB',
+  synced: '1 KiB, synced',
+  'acks-1': '100 bytes, acks=1',
+  single: 'single records',
+  'single-synced': 'single records, synced',
+  consume: 'reading 1 KiB',
+} as const;
+
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
   spike,
@@ -78,31 +88,31 @@ function spike(options: Options): Measurement {
 /** The runs are rounds on the same two clusters, because Kafka needs minutes to warm up. */
 function kafka({ runs, maxWarmUp, isSmall }: Options): Measurement {
   const warmUpRounds = isSmall ? 0 : maxWarmUp;
-  const command = `npm run bench -- kafka --rows acks-all,consume --rounds ${runs} --max-warm-up ${warmUpRounds}`;
+  const rows = Object.keys(KAFKA_ROWS).join();
+  const command = `npm run bench -- kafka --rows ${rows} --rounds ${runs} --max-warm-up ${warmUpRounds}`;
   const run = (count: number): Iterable<Run> => {
-    const [write, read] = (reportOf(command) as { readonly results: readonly KafkaRow[] }).results;
-    return repeat(count, (round) => ({ ...compare('write', write, round), ...compare('read', read, round) }));
+    const { results } = reportOf(command) as { readonly results: readonly KafkaRow[] };
+    return repeat(count, (round) => Object.fromEntries(results.flatMap((row) => compare(row, round))));
   };
   return { command, run };
 }
 
 /** The ratios compare a round of Seatlog with Kafka's best round, which may be one of the warm-up. */
-function compare(name: string, row: KafkaRow | undefined, round: number): Run {
-  const [own, peer] = row?.pairs[round - 1] ?? [];
-  if (row === undefined || own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
-  return {
-    [`${name}IsWarm`]: Number(row.isWarm),
-    [`${name}Own`]: own.recordsPerSecond,
-    [`${name}Peer`]: peer.recordsPerSecond,
-    [`${name}PeerBest`]: row.bestRecordsPerSecond.peer,
-    [`${name}Ratio`]: own.recordsPerSecond / row.bestRecordsPerSecond.peer,
-    [`${name}CpuRatio`]: own.cpuMicros / row.bestCpuMicros.peer,
-    [`${name}OwnMemory`]: own.memoryMiB,
-    [`${name}PeerMemory`]: peer.memoryMiB,
-    [`${name}MemoryRatio`]: own.memoryMiB / peer.memoryMiB,
-    [`${name}WarmUpRounds`]: row.warmUpRounds,
-    [`${name}CompilerPercent`]: (100 * peer.compilerMicros) / peer.cpuMicros,
+function compare(row: KafkaRow, round: number): (readonly [name: string, value: number])[] {
+  const [own, peer] = row.pairs[round - 1] ?? [];
+  if (own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
+  const figures = {
+    isWarm: Number(row.isWarm),
+    rate: own.recordsPerSecond,
+    rateRatio: own.recordsPerSecond / row.bestRecordsPerSecond.peer,
+    cpuMicros: own.cpuMicros,
+    cpuRatio: own.cpuMicros / row.bestCpuMicros.peer,
+    memory: own.memoryMiB,
+    peerMemory: peer.memoryMiB,
+    memoryRatio: own.memoryMiB / peer.memoryMiB,
+    warmUpRounds: row.warmUpRounds,
   };
+  return Object.entries(figures).map(([name, value]) => [`${row.row} ${name}`, value]);
 }
 
 function followers({ isSmall }: Options): Measurement {
