@@ -8,6 +8,12 @@ export interface Timers {
 
 /** Maximum delay of Node's timers. Longer delays would fire immediately. */
 const MAX_NODE_DELAY_MS = 2 ** 31 - 1;
+/**
+ * Node keeps a list for each delay in milliseconds. It deletes an empty one, only to create it for the next request,
+ * unless the cancelled timer is unreferenced. The list then stays until the delay has passed. Clients choose some delays,
+ * so the lists of longer ones could fill the heap.
+ */
+const MAX_KEPT_LIST_MS = 60_000;
 
 /** Returns Node's timers, but without a maximum delay. */
 export const timersOf = (node: Pick<typeof globalThis, 'setTimeout' | 'clearTimeout'>): Timers => ({
@@ -21,9 +27,7 @@ export const timersOf = (node: Pick<typeof globalThis, 'setTimeout' | 'clearTime
       }, stepMs);
     };
     arm(Math.max(0, delayMs));
-    // Node keeps a list for each delay. It deletes an empty one, only to create it for the next request, unless the
-    // timer is unreferenced.
-    return () => node.clearTimeout(timer.unref());
+    return () => node.clearTimeout(delayMs <= MAX_KEPT_LIST_MS ? timer.unref() : timer);
   },
 });
 
