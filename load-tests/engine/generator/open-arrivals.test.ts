@@ -118,6 +118,25 @@ describe('open arrivals', () => {
     expect(started).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
+  it('use up a turn only if they can still start', () => {
+    const clock = new ManualClock();
+    const wakes: (() => void)[] = [];
+    const started: number[] = [];
+    const arrivals = new OpenArrivals({
+      clock,
+      timers: { schedule: (_, action) => (wakes.push(action), () => undefined) },
+      schedule: arrivalSchedule('constant', 10, 3),
+      maxInFlight: 10,
+      maxPerTurn: 3,
+      start: async ({ index }) => void started.push(index),
+      onDropped: () => undefined,
+    });
+    void arrivals.run();
+    clock.advance(MAX_START_DELAY_MS + 950);
+    wakes.at(-1)?.();
+    expect(started).toEqual([0, 10, 11, 12]);
+  });
+
   it('are complete when each has ended or was dropped', async () => {
     const { clock, run, end, hasEnded } = scenario({ rate: 2, seconds: 1, maxInFlight: 1 });
     run();

@@ -28,7 +28,10 @@ export interface OpenArrivalsOptions {
   readonly maxInFlight: number;
   /** Default: `MAX_START_DELAY_MS`. */
   readonly maxDelayMs?: number;
-  /** Further due arrivals wait for the next turn of the event loop, which counts as lateness. Default: no limit. */
+  /**
+   * Further due arrivals wait for the next turn of the event loop, which counts as lateness. Those that are already too
+   * late do not use up a turn, because the generator would never catch up with a high rate. Default: no limit.
+   */
   readonly maxPerTurn?: number;
   readonly start: (arrival: Arrival) => Promise<void>;
   /** Called when a due arrival is noticed. `latenessMs` is the delay that the generator adds to each latency. */
@@ -93,20 +96,20 @@ export class OpenArrivals {
    * so a burst of responses would otherwise open thousands of silent connections.
    */
   #turn(): void {
-    const { clock, onDue, maxPerTurn = Infinity } = this.#options;
+    const { clock, onDue, maxPerTurn = Infinity, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
     const now = clock.monotonic();
-    const end = (this.#next?.index ?? 0) + maxPerTurn;
-    for (let next = this.#next; next !== null && next.index < end && next.scheduledAt <= now; next = this.#next) {
+    let count = 0;
+    for (let next = this.#next; next !== null && count < maxPerTurn && next.scheduledAt <= now; next = this.#next) {
+      if (now - next.scheduledAt <= maxDelayMs) count += 1;
       this.#next = this.#arrivalAt(next.index + 1);
       this.#due.push(next);
       onDue?.(next, now - next.scheduledAt);
     }
-    this.#startDue();
+    this.#startDue(now);
   }
 
-  #startDue(): void {
-    const { clock, onDropped, maxInFlight, start, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
-    const now = clock.monotonic();
+  #startDue(now: number): void {
+    const { onDropped, maxInFlight, start, maxDelayMs = MAX_START_DELAY_MS } = this.#options;
     for (let arrival = this.#due[this.#first]; arrival !== undefined; arrival = this.#due[this.#first]) {
       const isLate = now - arrival.scheduledAt > maxDelayMs;
       if (!isLate && this.#inFlight >= maxInFlight) break;
@@ -135,7 +138,7 @@ export class OpenArrivals {
 
   readonly #onEnded = (): void => {
     this.#inFlight -= 1;
-    this.#startDue();
+    this.#startDue(this.#options.clock.monotonic());
   };
 
   /**
