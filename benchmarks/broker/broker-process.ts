@@ -17,7 +17,7 @@ export function startBrokerProcess(directory: string, settings: Readonly<Record<
     ...settings,
   };
   const overrides = Object.entries(all).flatMap(([name, value]) => ['--override', `${name}=${value}`]);
-  return startChild([MAIN, ...overrides], ({ listeners }) => {
+  return startChild(['--no-memory-reducer', MAIN, ...overrides], ({ listeners }) => {
     const [listener] = Array.isArray(listeners) ? listeners : [];
     return typeof listener === 'string' ? Number(listener.split(':').at(-1)) : null;
   });
