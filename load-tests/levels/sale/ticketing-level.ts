@@ -7,7 +7,7 @@ import type { Plan } from '../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
-import { parseMix, profiles } from './buyers/profiles.ts';
+import { isSpike, parseMix, profiles } from './buyers/profiles.ts';
 import { startGenerator } from './buyers/start-generator.ts';
 import { needs, saleFaults, victimOf } from './faults/sale-faults.ts';
 import {
@@ -90,7 +90,7 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
           const { SaleTrial } = await import('./trials/sale-trial.ts');
           shops ??= new (await import('./shop/sale-shops.ts')).SaleShops(context);
           // The generator loads its code while the shop starts.
-          const generator = startGenerator();
+          const generator = startGenerator(isSpike(settings));
           try {
             return new SaleTrial(context, settings, seed, await shops.open(settings), generator);
           } catch (error) {

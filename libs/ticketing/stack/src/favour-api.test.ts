@@ -45,3 +45,11 @@ it('gives the least to a service that no buyer waits for', async () => {
   await favourApi(new Map([['fulfilment', fulfilment]]));
   expect(getPriority(fulfilment.pid)).toBe(Math.max(8, getPriority()));
 });
+
+it('lowers the whole shop by the same step for a generator', async () => {
+  const [api, worker] = [server(), server()];
+  await favourApi(new Map(Object.entries({ 'booking-api': api, 'reservation-worker': worker })), true);
+  expect([api.pid, worker.pid].map((pid) => getPriority(pid))).toEqual(
+    [3, 8].map((nice) => Math.max(nice, getPriority())),
+  );
+});

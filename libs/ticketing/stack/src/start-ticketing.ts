@@ -41,6 +41,8 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
   readonly partitions?: number;
   /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */
   readonly expectsCrowd?: boolean;
+  /** With `expectsCrowd`, a load generator on this machine gets its CPU time first, so that it sends every buyer. */
+  readonly yieldsToGenerator?: boolean;
   /** Fills the database from a backup, before an event is applied or an app starts. */
   readonly restore?: StackSteps['seed'] | undefined;
   /** If the database is missing or empty, the services fill a new one from the log. */
@@ -54,6 +56,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     unreadableEvents = [],
     partitions,
     expectsCrowd = false,
+    yieldsToGenerator,
     restore,
     rebuild = false,
     ...stack
@@ -102,7 +105,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
       },
     },
   });
-  if (expectsCrowd) void favourApi(started.processes);
+  if (expectsCrowd) void favourApi(started.processes, yieldsToGenerator);
   return started;
 }
 

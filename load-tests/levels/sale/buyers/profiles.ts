@@ -40,6 +40,11 @@ export const profiles: Readonly<Record<Settings['profile'], Profile>> = {
   fans: { ...constant, queues: true, shops: true },
 };
 
+/** Whether each buyer opens a connection and orders at once. That costs the generator as much as it costs the API. */
+export function isSpike({ crowd, profile }: Pick<Settings, 'crowd' | 'profile'>): boolean {
+  return crowd === 'on' && profiles[profile].queues !== true;
+}
+
 /** These profiles are about buyers who compete for few seats. */
 export function isMeantToSellOut({ profile }: Pick<Settings, 'profile'>): boolean {
   return profile === 'fans' || profiles[profile].seats !== undefined || profiles[profile].choice === 'zipf';

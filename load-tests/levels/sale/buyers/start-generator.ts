@@ -7,10 +7,13 @@ import type { GeneratorMethods } from './generator-main.ts';
  * Waiting buyers survive garbage collections. With the default size of the young generation, copying them pauses the
  * generator for up to 120 ms every two seconds, and the pauses would count as latency of the system.
  */
-const GENERATOR_OPTIONS = ['--max-semi-space-size=4'];
+const YOUNG_GENERATION_MIB = 4;
+/** In a spike, so many sockets would outlive a small young generation that the generator could not send every buyer. */
+const SPIKE_YOUNG_GENERATION_MIB = 16;
 
 export type SaleGenerator = RemoteObject<GeneratorMethods, GeneratorEvent>;
 
-export function startGenerator(): SaleGenerator {
-  return new RemoteObject(programFile('lab-buyers'), GENERATOR_OPTIONS);
+export function startGenerator(isSpike = false): SaleGenerator {
+  const mebibytes = isSpike ? SPIKE_YOUNG_GENERATION_MIB : YOUNG_GENERATION_MIB;
+  return new RemoteObject(programFile('lab-buyers'), [`--max-semi-space-size=${mebibytes}`]);
 }

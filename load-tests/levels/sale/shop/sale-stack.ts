@@ -13,7 +13,7 @@ import { sessionProperties } from '../../faults/index.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
 import type { Phase } from '../buyers/generator.ts';
-import { parseMix, parseShares, profiles } from '../buyers/profiles.ts';
+import { isSpike, parseMix, parseShares, profiles } from '../buyers/profiles.ts';
 import { needs, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { BASKET_HOLD_MS } from '../buyers/seat-requests.ts';
 import { createTour, createVenue, type Venue } from '../venue.ts';
@@ -121,6 +121,7 @@ export async function startSaleStack(
     },
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
     ...(settings.crowd === 'on' ? { ports: { eventStatistics: null }, expectsCrowd: true } : {}),
+    yieldsToGenerator: isSpike(settings),
     ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
     appEnvironment: {
       SEATLOG_LAB: '1',

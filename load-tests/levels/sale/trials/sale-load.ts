@@ -26,7 +26,7 @@ import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import { largerSale } from '../pace/larger-sale.ts';
 import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
 import { PaceSearch } from '../pace/pace-search.ts';
-import { parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
+import { isSpike, parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
 import { MAX_BUYERS } from '../shop/sale-stack.ts';
 import type { Checked } from '../verdict/sale-verdict.ts';
 import type { ShopObserver } from '../observers/shop-observer.ts';
@@ -80,7 +80,7 @@ export class SaleLoad implements AsyncDisposable {
     settings: Settings,
     decisions: DecisionSource,
     observer: ShopObserver,
-    generator = startGenerator(),
+    generator = startGenerator(isSpike(settings)),
   ) {
     this.generator = generator;
     this.#context = context;
