@@ -89,9 +89,8 @@ function decode<T extends AnyTopic>(
   const undecodable: FailedRecord[] = [];
   for (const record of records) {
     try {
-      // A record decodes its value at the first access, and keeps it.
-      void record.value;
-      decoded.push(record);
+      // The getter of a fetched record decodes on each access, so the result takes its place.
+      decoded.push(Object.defineProperty(record, 'value', { value: record.value }));
     } catch (error) {
       undecodable.push(toFailure(record, error, 1));
     }
