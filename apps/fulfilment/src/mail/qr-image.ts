@@ -1,4 +1,4 @@
-import { crc32, deflateSync } from 'node:zlib';
+import { constants, crc32, deflateSync } from 'node:zlib';
 import { encode } from 'uqr';
 
 /** A pixel takes one bit, so a module is one byte wide. */
@@ -14,6 +14,8 @@ const SIGNATURE = Buffer.from('\x89PNG\r\n\x1a\n', 'latin1');
 /** One bit per pixel, grey, and the defaults for compression, filters and interlacing. */
 const FORMAT = Buffer.from([1, 0, 0, 0, 0]);
 const NO_FILTER = 0;
+/** The default level takes three times as long, to save a few hundred bytes. */
+const COMPRESSION = { level: constants.Z_BEST_SPEED };
 
 /**
  * Returns a QR code as PNG, because mail programs do not show SVG. A general encoder works on whole bytes per pixel, which
@@ -24,7 +26,7 @@ export function qrImage(text: string): Buffer {
   const width = uint32(size * MODULE_PIXELS);
   const lines = modules.map((row) => Buffer.from([NO_FILTER, ...row.map((isDark) => (isDark ? 0 : 0xff))]));
   const pixels = Buffer.concat(lines.flatMap((line) => Array<Buffer>(MODULE_PIXELS).fill(line)));
-  const chunks = [chunk('IHDR', width, width, FORMAT), chunk('IDAT', deflateSync(pixels)), chunk('IEND')];
+  const chunks = [chunk('IHDR', width, width, FORMAT), chunk('IDAT', deflateSync(pixels, COMPRESSION)), chunk('IEND')];
   return Buffer.concat([SIGNATURE, ...chunks]);
 }
 
