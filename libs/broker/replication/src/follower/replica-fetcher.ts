@@ -82,6 +82,7 @@ export class ReplicaFetcher {
     }
     const requestId = nextRequestId();
     const { waitMaxMs, minBytes, maxBytes, responseMaxBytes } = this.#settings;
+    // The fields are listed, because a spread into a larger object is slow, and this runs for each fetch.
     for (const follower of due) {
       const { topicId, partition } = follower.identity;
       const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = follower.startFetch(requestId);
