@@ -65,6 +65,14 @@ export function shortTimeoutsOf(settings: Settings): typeof shortTimeouts {
   return shortTimeouts.filter(({ fault }) => fault.test(settings.fault));
 }
 
+/** From this rate of a spike, the generator needs more than the half of a core that it gets beside the shop on two cores. */
+const YIELDING_RATE = 2000;
+
+/** A shop with a lower priority also gives way to all other programs, so it has one only if the generator needs that. */
+export function yieldsToGenerator(settings: Settings): boolean {
+  return isSpike(settings) && typeof settings.rate === 'number' && settings.rate >= YIELDING_RATE;
+}
+
 export function plannedBuyers({ rate }: Settings, seconds: number): number {
   return (typeof rate === 'number' ? rate : AUTO.rate) * seconds;
 }
@@ -121,7 +129,7 @@ export async function startSaleStack(
     },
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
     ...(settings.crowd === 'on' ? { ports: { eventStatistics: null }, expectsCrowd: true } : {}),
-    yieldsToGenerator: isSpike(settings),
+    yieldsToGenerator: yieldsToGenerator(settings),
     ...(settings.provider === 'simulated' ? { paymentSimulator: simulatorSettingsOf(settings) } : {}),
     appEnvironment: {
       SEATLOG_LAB: '1',
