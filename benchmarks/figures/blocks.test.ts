@@ -25,6 +25,11 @@ it('says what happens to the buyers of the shop and of the minimal sale', () => 
   expect(text).toMatch(/accepts 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
 });
 
+it('does not say that every buyer has a response if one run left some without', () => {
+  const runs = [5000, 0, 0].map((ownUnserved) => ({ ...spike(500).runs[0], ownUnserved }));
+  expect(headline({ spike: resultOf(...runs) })).toContain('responds to every buyer in most runs,');
+});
+
 it('publishes the medians of a spike', () => {
   const runs = [700, 1300, 800].map((ownP99Ms) => ({ ...spike(500).runs[0], ownP99Ms }));
   expect(headline({ spike: resultOf(...runs) })).toContain('within 0.80 s');

@@ -63,15 +63,19 @@ function saleSentences(sale: Result): string {
 
 function spikeSentences(spike: Result): string {
   const treatment = (seller: string): string => {
-    const unserved = median(valuesOf(spike, `${seller}Unserved`));
-    const served =
-      unserved === 0 ? 'responds to every buyer' : `leaves ${thousands(unserved)} buyers without a response`;
+    const served = whoIsServed(valuesOf(spike, `${seller}Unserved`));
     return `${served}, and 99 % of its responses come within ${typical(spike, `${seller}P99Ms`, seconds)} s`;
   };
   return `**A spike.** When ${typical(spike, 'rate')} buyers per second order without pages or a queue, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**,
 ${treatment('own')}. The much simpler
 [minimal sale](examples/minimal-sale/README.md) accepts ${typical(spike, 'peerAccepted')} per second; it
 ${treatment('peer')}.`;
+}
+
+function whoIsServed(unservedByRun: readonly number[]): string {
+  const unserved = median(unservedByRun);
+  if (unserved > 0) return `leaves ${thousands(unserved)} buyers without a response`;
+  return unservedByRun.some((count) => count > 0) ? 'responds to every buyer in most runs' : 'responds to every buyer';
 }
 
 function kafkaSentences(kafka: Result): string {
