@@ -1,4 +1,4 @@
-# The versions of Node.js (scripts/toolchain, .nvmrc, the Dockerfile) and of PostgreSQL change by hand, because several
+# The versions of Node.js (scripts/bootstrap.mjs, .nvmrc, the Dockerfile) and of PostgreSQL change by hand, because several
 # files and the stored data depend on them.
 version: 2
 updates:

@@ -1,21 +1,27 @@
 #!/usr/bin/env node
-// Runs a command of this project. First installs Node.js 24 and the packages in the lock file if they are missing,
-// into .cache/ and node_modules/. Forwards signals to the command and exits with its exit code. The installed package
-// has only the command `seatlog`, and uses the user's cache.
+// Runs a command of this project. First installs the packages in the lock file if they are missing. Forwards signals to
+// the command and exits with its exit code. The installed package has only the command `seatlog`.
 //
-// Plain JavaScript without dependencies, because it also runs on Node.js 20.0, before any package is installed.
+// Plain JavaScript without dependencies, because it runs before any package is installed, and must be able to refuse an
+// old Node.js.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureNode, installationAt } from './toolchain/node-release.mjs';
 import { ensurePackages } from './toolchain/packages.mjs';
 import { forLocalServers } from './toolchain/shell-variables.mjs';
 
-const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
-const { isCheckout, cache } = installationAt(root);
+const NODE_MAJOR = 26;
 
-/** Entry points. Nx uses `oxlint`, `typecheck` and `vitest`, because Nx itself may run on an older Node.js. */
+const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
+const isCheckout = fs.existsSync(path.join(root, 'nx.json'));
+/** An installed package may be read-only, so it uses the user's cache. */
+const cache = isCheckout
+  ? path.join(root, '.cache')
+  : path.resolve(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'seatlog');
+
+/** Entry points. The targets of Nx use `oxlint`, `typecheck` and `vitest`. */
 const commands = {
   demo: 'apps/cli/src/checkout-main.ts',
   'add-release': 'tests/compatibility/releases/add-release.ts',
@@ -49,7 +55,8 @@ function commandFile(name) {
 }
 
 /** Runs the command as a child process, forwards signals, and exits with its exit code or signal. */
-function run(node, file, parameters) {
+function run(file, parameters) {
+  const node = process.execPath;
   const child = spawn(node, ['--disable-warning=ExperimentalWarning', file, ...parameters], {
     // `seatlog` resolves paths against the directory of its caller, and Vitest runs the tests of that directory.
     cwd: name === 'seatlog' || name === 'vitest' ? process.cwd() : root,
@@ -82,12 +89,16 @@ function run(node, file, parameters) {
 const [name, ...parameters] = process.argv.slice(2);
 const file = commandFile(name);
 try {
+  if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR) {
+    throw new Error(
+      `Seatlog requires Node.js ${NODE_MAJOR} or later, but this is ${process.version}. Install it from https://nodejs.org, and try again.`,
+    );
+  }
   if (!isCheckout && !fs.existsSync(file)) {
     throw new Error('This copy of Seatlog was packed without its build. Pack or install it without --ignore-scripts.');
   }
-  const node = ensureNode(root);
-  if (isCheckout) ensurePackages(root, node);
-  run(node, file, name === 'demo' ? [name, ...parameters] : parameters);
+  if (isCheckout) ensurePackages(root);
+  run(file, name === 'demo' ? [name, ...parameters] : parameters);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
   process.exit(1);

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+        with: { node-version-file: .nvmrc, cache: npm }
       - run: npm run deployment -- check
       - if: failure()
         run: cat .data/deployment/*/compose.log
@@ -38,7 +38,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+        with: { node-version-file: .nvmrc, cache: npm }
       - uses: ./.github/actions/test-programs
       - run: npm run test:all
 
@@ -57,9 +57,11 @@ jobs:
           - { os: ubuntu-24.04, container: 'ubuntu:22.04' }
     steps:
       - uses: actions/checkout@v5
-      # The demo must download Node.js 24 by itself.
+      # Node.js needs this library, which the image of Ubuntu lacks.
+      - if: matrix.container
+        run: apt-get update && apt-get install --yes libatomic1
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with: { node-version-file: .nvmrc }
       - if: runner.os == 'macOS'
         run: brew install redis
       - run: npm run demo -- --smoke

@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+        with: { node-version-file: .nvmrc, cache: npm }
       - uses: ./.github/actions/test-programs
       # The tests of full disks and of several machines need root. PostgreSQL then runs as another user, who must be
       # able to reach the checkout.
@@ -39,7 +39,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+        with: { node-version-file: .nvmrc, cache: npm }
       - uses: ./.github/actions/test-programs
       - name: Choose a new seed for the property tests
         run: echo "PROPERTY_SEED=$(shuf -i 2-2147483647 -n 1)" | tee -a "$GITHUB_ENV" "$GITHUB_STEP_SUMMARY"

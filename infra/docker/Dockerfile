@@ -7,7 +7,7 @@
 # Services run as the user `node` (1000), who must own mounted directories. They inherit the engine's limit of open files.
 # 1,024 are enough for the demo, but log segments stay open and each buyer needs a socket, so raise it for a real sale.
 
-FROM node:24-bookworm-slim AS base
+FROM node:26-bookworm-slim AS base
 WORKDIR /app
 # No dependency needs its install script, and the root's `prepare` script is only for the npm package.
 ENV npm_config_ignore_scripts=true

@@ -32,7 +32,7 @@ export class PageServers extends AsyncDisposableStack {
   readonly variables: Record<string, string> = {};
 
   static async open(urlOf: (service: string) => string | undefined): Promise<PageServers> {
-    ensurePackages(PREFRESH, process.execPath);
+    ensurePackages(PREFRESH);
     const prefresh = createRequire(`${PREFRESH}/`)('@prefresh/vite') as () => PluginOption;
     const servers = new PageServers();
     for (const { name, service, ports } of SITES) {

@@ -1,4 +1,4 @@
-// ensurePackages(root, node) runs `npm ci` if node_modules does not match package-lock.json. If several commands start
+// ensurePackages(root) runs `npm ci` if node_modules does not match package-lock.json. If several commands start
 // at the same time, one of them installs the packages and the others wait.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -7,7 +7,7 @@ import { withLock } from './lock.mjs';
 
 /**
  * Returns the options for an installation. They override what a calling npm passes in the environment, such as `--global`,
- * and the user's `omit`: the binaries of Node.js, PostgreSQL and the build tools are optional packages.
+ * and the user's `omit`: the binaries of PostgreSQL and the build tools are optional packages.
  */
 export function npmOptions(folder) {
   const location = ['--no-global', '--location=project', '--no-dry-run', `--prefix=${folder}`];
@@ -15,7 +15,7 @@ export function npmOptions(folder) {
   return [...location, ...included, '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
 }
 
-export function ensurePackages(root, node) {
+export function ensurePackages(root) {
   if (isInstalled(root)) return;
   withLock(path.join(root, '.cache', 'toolchain', 'packages.lock'), () => {
     if (isInstalled(root)) return;
@@ -23,7 +23,7 @@ export function ensurePackages(root, node) {
     execFileSync('npm', ['ci', ...npmOptions(root)], {
       cwd: root,
       stdio: ['ignore', 'ignore', 'inherit'],
-      env: { ...process.env, PATH: `${path.dirname(node)}${path.delimiter}${process.env.PATH ?? ''}` },
+      env: { ...process.env, PATH: `${path.dirname(process.execPath)}${path.delimiter}${process.env.PATH ?? ''}` },
     });
   });
 }

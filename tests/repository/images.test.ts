@@ -122,7 +122,7 @@ describe('the images', () => {
   it('are based on one image with a fixed version, and have the client programs of the PostgreSQL in Compose', () => {
     const images = new Set(dockerfile.images);
     expect([...images]).toEqual([
-      'node:24-bookworm-slim',
+      'node:26-bookworm-slim',
       readCompose('docker-compose.yml').services['postgres']?.image,
     ]);
   });

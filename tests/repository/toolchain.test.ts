@@ -1,5 +1,5 @@
 // @module-tag long
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
@@ -9,8 +9,7 @@ import { readText, repository } from './compose-file.ts';
 
 /** The modules are plain JavaScript without types, so they are called in another process. */
 function evaluate(expression: string): unknown {
-  const script = `import { isSupported, packageFor } from './scripts/toolchain/node-release.mjs';
-    import { forLocalServers } from './scripts/toolchain/shell-variables.mjs';
+  const script = `import { forLocalServers } from './scripts/toolchain/shell-variables.mjs';
     import { isInstalled, npmOptions } from './scripts/toolchain/packages.mjs';
     console.log(JSON.stringify(${expression}));`;
   return JSON.parse(
@@ -19,9 +18,14 @@ function evaluate(expression: string): unknown {
 }
 
 describe('the toolchain', () => {
-  it('uses the Node.js of the machine only if it has all features that are needed', () => {
-    const versions = ['v20.0.0', 'v24.0.0', 'v24.5.0', 'v24.6.0', 'v24.22.3', 'v25.1.0', 'v26.0.0'];
-    expect(evaluate(`${JSON.stringify(versions)}.filter(isSupported)`)).toEqual(['v24.6.0', 'v24.22.3', 'v26.0.0']);
+  it('refuses an old Node.js, and names the one to install', () => {
+    const old = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.22.3" })';
+    const { status, stderr } = spawnSync(process.execPath, ['--import', old, 'apps/cli/bin/seatlog.mjs', '--help'], {
+      cwd: repository,
+      encoding: 'utf8',
+    });
+    expect(stderr).toContain(`Seatlog requires Node.js ${readText('.nvmrc').trim()} or later`);
+    expect(status).toBe(1);
   });
 
   it('installs the optional packages of this platform, also after an installation that has omitted them', () => {
@@ -35,15 +39,6 @@ describe('the toolchain', () => {
     };
     expect([isInstalledWith({}), isInstalledWith(packages)]).toEqual([false, true]);
     expect(evaluate(`npmOptions('.')`)).toContain('--include=optional');
-  });
-
-  it.each(['linux x64', 'linux arm64', 'darwin x64', 'darwin arm64'])('has a locked Node.js for %s', (machine) => {
-    const [os, cpu] = machine.split(' ');
-    const { name, release } = evaluate(`packageFor('${os}', '${cpu}')`) as { name: string; release: string };
-    const { packages } = JSON.parse(readText('scripts/toolchain/package-lock.json')) as {
-      packages: Record<string, unknown>;
-    };
-    expect(packages[`node_modules/${name}`]).toMatchObject({ os, cpu, version: release });
   });
 });
 
