@@ -3,8 +3,6 @@ import { type OutputOptions, rolldown } from 'rolldown';
 import { root } from '../steps.ts';
 import { entryPoints, isPrivate, type Workspace } from './workspaces.ts';
 
-const BUILT_INS = path.join(import.meta.dirname, 'built-ins.ts');
-
 /** Writes ES modules, and CommonJS for loaders that cannot `require` those, such as Jest's. */
 export async function bundle(workspace: Workspace, folder: string): Promise<void> {
   await using built = await rolldown({
@@ -13,10 +11,8 @@ export async function bundle(workspace: Workspace, folder: string): Promise<void
     platform: 'node',
     // Rolldown provides the helpers for `using` from @oxc-project/runtime.
     external: (specifier) => /^(?!@oxc-project\/)[@a-z]/.test(specifier) && !isPrivate(specifier),
-    transform: {
-      target: 'node20',
-      inject: { 'Map.groupBy': [BUILT_INS, 'groupBy'], 'Promise.withResolvers': [BUILT_INS, 'withResolvers'] },
-    },
+    // Bundlers and Jest read these files too, and not all of them can parse `using`.
+    transform: { target: 'es2024' },
     treeshake: { moduleSideEffects: false },
   });
   const output: OutputOptions = {

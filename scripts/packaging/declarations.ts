@@ -4,11 +4,9 @@ import path from 'node:path';
 import { root } from '../steps.ts';
 import { entryPoints, isPrivate, sourceOf, withPrivateDependencies, type Workspace } from './workspaces.ts';
 
-/** The built-ins of Node.js 20, and those in built-ins.ts. */
-const LIBRARIES = ['es2023', 'es2024.string', 'esnext.disposable', 'es2024.collection', 'es2024.promise'];
 const SPECIFIER = /(?<=from |import\()['"]([^'"\n]+)['"]/g;
 
-/** Writes declarations in the layout of the repository. Throws if the sources use a built-in that Node.js 20 lacks. */
+/** Writes declarations in the layout of the repository. */
 export function emitDeclarations(workspaces: readonly Workspace[], folder: string): void {
   const specifiers = workspaces
     .flatMap(withPrivateDependencies)
@@ -16,7 +14,6 @@ export function emitDeclarations(workspaces: readonly Workspace[], folder: strin
   const config = {
     extends: path.join(root, 'tsconfig.base.json'),
     compilerOptions: {
-      lib: LIBRARIES,
       typeRoots: [path.join(root, 'node_modules', '@types')],
       declaration: true,
       emitDeclarationOnly: true,
@@ -34,7 +31,7 @@ export function emitDeclarations(workspaces: readonly Workspace[], folder: strin
     cwd: root,
     encoding: 'utf8',
   });
-  if (status !== 0) throw new Error(`The packages do not compile for Node.js 20:\n${stdout}${stderr}`);
+  if (status !== 0) throw new Error(`The packages do not compile:\n${stdout}${stderr}`);
 }
 
 /**

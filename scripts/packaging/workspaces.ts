@@ -75,7 +75,7 @@ export function publicManifest(workspace: Workspace): object {
     license,
     type: 'module',
     // These releases can `require` ES modules.
-    engines: { node: '^20.19.0 || >=22.12.0' },
+    engines: { node: '>=26' },
     // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node`.
     main: `${main?.code}.cjs`,
     types: `${main?.types}.d.ts`,

@@ -5,11 +5,7 @@ async function main(topic) {
   const client = createClient({ brokers: process.env.BROKERS, ...securityFromEnvironment() });
   await client.admin().createTopics([{ name: topic, partitions: 1 }]);
   for (const compression of ['gzip', 'snappy', 'lz4', 'zstd', 'none']) {
-    try {
-      await client.producer({ compression }).send({ topic, value: compression });
-    } catch (error) {
-      process.stderr.write(error.stack);
-    }
+    await client.producer({ compression }).send({ topic, value: compression });
   }
   const values = [];
   const consumer = client.consumer({ groupId: topic, topics: [topic], autoOffsetReset: 'earliest' });

@@ -1,7 +1,6 @@
 // @module-tag long
-// Installs the output of `npm run pack` into an empty project outside the repository, and uses it. The long run also
-// uses it on the older releases of Node.js that are supported, which npm provides for Linux only.
-import { copyFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+// Installs the output of `npm run pack` into an empty project outside the repository, and uses it.
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BrokerServer, createClusterSecurity, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
@@ -10,7 +9,6 @@ import { install, packedLibraries, runIn } from './install.ts';
 import { MINIMAL_SALE, sellMinimalSale } from './minimal-sale.ts';
 import { testOtherTools } from './other-tools.ts';
 
-const OLDER_RELEASES = ['20.20.2', '22.24.0'];
 const COMPILER_OPTIONS = {
   strict: true,
   module: 'nodenext',
@@ -32,17 +30,6 @@ const writeJson = (file: string, data: object): void => writeFileSync(join(proje
 async function installTarballs(): Promise<void> {
   const { dependencies } = JSON.parse(read(MINIMAL_SALE, 'package.json'));
   await install(project, await packedLibraries(project), { '@types/node': '*', ...dependencies });
-}
-
-async function downloadNode(release: string): Promise<void> {
-  const { stdout } = await run('npm', [
-    'pack',
-    '--prefer-offline',
-    '--silent',
-    `node-linux-${process.arch}@${release}`,
-  ]);
-  await run('tar', ['-xzf', stdout.trim(), '--strip-components=2', 'package/bin/node']);
-  renameSync(join(project, 'node'), join(project, `node-${release}`));
 }
 
 beforeAll(installTarballs);
@@ -95,37 +82,28 @@ describe('with other tools,', { tags: 'long' }, () => {
   testOtherTools(project, () => broker.address);
 });
 
-for (const release of [...OLDER_RELEASES, 'of this repository']) {
-  const isOlder = OLDER_RELEASES.includes(release);
-  describe(`Node.js ${release}`, { tags: isOlder ? ['long', 'linux'] : [] }, () => {
-    const node = isOlder ? join(project, `node-${release}`) : process.execPath;
-    if (isOlder) beforeAll(() => downloadNode(release));
+it('produces and consumes over TLS and SCRAM, with each codec', async () => {
+  const env = { BROKERS: securedBroker.address, ...securityVariables };
+  const { stdout, stderr } = await run(process.execPath, ['round-trip.cjs', 'round-trip'], env);
+  expect(stdout, stderr).toBe('gzip,snappy,lz4,zstd,none');
+});
 
-    it('produces and consumes over TLS and SCRAM, with each codec that it has', async () => {
-      const args = ['--enable-source-maps', 'round-trip.cjs', release.replaceAll(' ', '-')];
-      const { stdout, stderr } = await run(node, args, { BROKERS: securedBroker.address, ...securityVariables });
-      if (release.startsWith('20.')) {
-        expect(stdout).toBe('gzip,snappy,lz4,none');
-        expect(stderr).toMatch(/zstd requires Node.js 22.15.*producer-options\.ts:\d+/s);
-      } else {
-        expect(stdout, stderr).toBe('gzip,snappy,lz4,zstd,none');
-      }
-    });
-
-    it('runs the examples of the client and the NestJS module', async () => {
-      const env = { BROKERS: broker.address };
-      expect((await run(node, ['client.js'], env)).stdout).toContain('hello');
-      const application = run(node, ['nest.js'], env);
-      onTestFinished(() => void application.child.kill('SIGKILL'));
-      application.child.stdout?.on(
-        'data',
-        (text: string) => text.includes('received hello') && application.child.kill(),
-      );
-      await expect(application).rejects.toMatchObject({ signal: 'SIGTERM' });
-    });
-
-    it('runs the example of the test kit', async () => {
-      expect((await run(node, ['testkit.js'])).stderr).toBe('');
-    });
+it('has source maps that lead to the sources', async () => {
+  const script = `require('@seatlog/kafka-client').createClient({ brokers: 'localhost:1' }).producer({ compression: 'rar' })`;
+  await expect(run(process.execPath, ['--enable-source-maps', '-e', script])).rejects.toMatchObject({
+    stderr: expect.stringMatching(/producer-options\.ts:\d+/),
   });
-}
+});
+
+it('runs the examples of the client and the NestJS module', async () => {
+  const env = { BROKERS: broker.address };
+  expect((await run(process.execPath, ['client.js'], env)).stdout).toContain('hello');
+  const application = run(process.execPath, ['nest.js'], env);
+  onTestFinished(() => void application.child.kill('SIGKILL'));
+  application.child.stdout?.on('data', (text: string) => text.includes('received hello') && application.child.kill());
+  await expect(application).rejects.toMatchObject({ signal: 'SIGTERM' });
+});
+
+it('runs the example of the test kit', async () => {
+  expect((await run(process.execPath, ['testkit.js'])).stderr).toBe('');
+});

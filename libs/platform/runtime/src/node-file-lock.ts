@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import type { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync } from 'node:sqlite';
 import { type FileLock, FileSystemError } from './file-system.ts';
 import { toFileSystemError } from './node-errors.ts';
 
@@ -30,9 +30,7 @@ const SQLITE_NOT_A_DATABASE = 26;
 const openLocks = new Set<DatabaseSync>();
 
 function acquire(path: string): FileLock {
-  // Loaded on first use, because the test kit imports this module on Node.js 20, which has no SQLite.
-  const sqlite = process.getBuiltinModule('node:sqlite');
-  const database = new sqlite.DatabaseSync(path, { timeout: 0 });
+  const database = new DatabaseSync(path, { timeout: 0 });
   try {
     // An in-memory journal avoids a second file.
     database.exec('PRAGMA journal_mode=MEMORY; PRAGMA locking_mode=EXCLUSIVE; BEGIN EXCLUSIVE');

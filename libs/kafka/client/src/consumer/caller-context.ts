@@ -15,8 +15,6 @@ export interface CallerContext {
 const storage = new AsyncLocalStorage<CallerContext>();
 
 export function newCallerContext(owner: object): CallerContext {
-  // Before Node.js 24, only promises that are created after the first use of the storage can carry a context.
-  if (storage.getStore() === undefined) storage.run({ owner, isActive: false, outer: [] }, () => undefined);
   return { owner, isActive: true, outer: [] };
 }
 

@@ -7,7 +7,7 @@ import { ProtocolError } from '../protocol-error.ts';
 import { compressGzip, decompressGzip, validateGzip } from './gzip.ts';
 import { compressLz4, decompressLz4, loadLz4, validateLz4 } from './lz4.ts';
 import { compressSnappy, decompressSnappy, loadSnappy } from './snappy.ts';
-import { compressZstd, decompressZstd, requireZstd, validateZstd } from './zstd.ts';
+import { compressZstd, decompressZstd, validateZstd } from './zstd.ts';
 
 export const Compression = Object.freeze({ none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const);
 
@@ -26,7 +26,7 @@ const CODECS: readonly (Codec | null)[] = [
   { compress: compressGzip, decompress: decompressGzip, validate: validateGzip },
   { load: loadSnappy, compress: compressSnappy, decompress: decompressSnappy },
   { load: loadLz4, compress: compressLz4, decompress: decompressLz4, validate: validateLz4 },
-  { load: requireZstd, compress: compressZstd, decompress: decompressZstd, validate: validateZstd },
+  { compress: compressZstd, decompress: decompressZstd, validate: validateZstd },
 ];
 
 const NAMES: readonly CompressionName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -41,7 +41,7 @@ export function compressionName(compression: number): CompressionName {
   return name;
 }
 
-/** Throws UNKNOWN_COMPRESSION if the codec needs a package or a release of Node.js that is not installed. */
+/** Throws UNKNOWN_COMPRESSION if the codec needs a package that is not installed. */
 export function requireCodec(compression: number): void {
   codecOf(compression)?.load?.();
 }

@@ -1,5 +1,4 @@
 import zlib from 'node:zlib';
-import { ProtocolError } from '../protocol-error.ts';
 import { corrupt, fromZlibError, outputOptions, tooLarge } from './decompression-error.ts';
 
 const MAGIC = 0xfd2f_b528;
@@ -11,20 +10,11 @@ const CHECKSUM_BYTES = 4;
 /** Each frame needs a decoder of its own. Clients write one. */
 const MAX_FRAMES = 1024;
 
-/** False before Node.js 22.15, where a named import of the functions would fail to load. */
-const isZstdAvailable: boolean = 'zstdCompressSync' in zlib;
-
-export function requireZstd(): void {
-  if (!isZstdAvailable) throw new ProtocolError('UNKNOWN_COMPRESSION', 'zstd requires Node.js 22.15 or later');
-}
-
 export function compressZstd(bytes: Uint8Array): Uint8Array {
-  requireZstd();
   return zlib.zstdCompressSync(bytes);
 }
 
 export function decompressZstd(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  requireZstd();
   // Node stops after the first frame, and decodes truncated data without an error.
   const { frames } = splitFrames(bytes);
   if (frames.length === 0) throw corrupt('zstd', 'no complete frame');
