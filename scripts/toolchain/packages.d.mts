@@ -1,1 +1,1 @@
-export function ensurePackages(root: string, node: string): void;
+export function ensurePackages(root: string): void;
