@@ -88,7 +88,7 @@ async function timeRecovery(path: string): Promise<Timing> {
 export function bareLoop(path: string): void {
   const descriptor = fs.openSync(path, 'r');
   const buffer = Buffer.allocUnsafeSlow(MIB);
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const length = fs.readSync(descriptor, buffer, 0, MIB, position);
     let at = 0;
     while (at + CRC_START <= length) {

@@ -75,7 +75,7 @@ async function produce(
   const stopwatch = new Stopwatch(seconds);
   if (shape.perSend === 1 && shape.inFlight > 1) {
     // Sends in bursts, like an API that receives many requests at the same time.
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       await Promise.all(Array.from({ length: shape.inFlight }, send));
       isDone = stopwatch.count(shape.inFlight);
     }

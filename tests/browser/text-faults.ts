@@ -13,7 +13,7 @@ export function textFaults(element: Locator): Promise<string[]> {
       const { left, right, top, bottom } = picture.getBoundingClientRect();
       return { name: 'a picture', scroller: scrollerOf(picture), left, right, top, bottom };
     });
-    for (const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT); walker.nextNode(); ) {
+    for (const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT); walker.nextNode();) {
       const { textContent, parentElement } = walker.currentNode;
       const name = `"${textContent?.slice(0, 30)}"`;
       if (!textContent?.trim() || !parentElement?.checkVisibility() || parentElement.closest('.sr-only, svg')) continue;

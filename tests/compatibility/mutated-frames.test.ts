@@ -28,7 +28,7 @@ describe.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(`K14: %s frames with c
     await using session = new Session(cluster.address);
     topic = await createUniqueTopic(client, codec, { configs: { 'retention.ms': '-1' } });
     const codes: unknown[] = [];
-    for (const records of mutatedBatches(codec, FRAMES, SEED)) {
+    for (const records of await mutatedBatches(codec, FRAMES, SEED)) {
       const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
       const response = await session.exchange(apis.produce, 9, { acks: 1, timeoutMs: 30_000, topicData });
       codes.push(response?.responses[0]?.partitionResponses[0]?.errorCode);

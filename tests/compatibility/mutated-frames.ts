@@ -7,7 +7,7 @@ import {
   RECORD_BATCH_OVERHEAD,
   updateBatchCrc,
 } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compressFrameSync } from 'lz4-napi';
 import { compressSync as rawSnappy } from 'snappy';
 
@@ -93,12 +93,12 @@ const mutation = fc.oneof(
 );
 
 /** Returns a batch of each encoder as it is, and then `count` changed ones. */
-export function mutatedBatches(codec: CodecName, count: number, seed: number): readonly Buffer[] {
+export async function mutatedBatches(codec: CodecName, count: number, seed: number): Promise<readonly Buffer[]> {
   const frames = ENCODERS[codec].map((encode) => Buffer.from(encode(records)));
   const changed = fc
     .tuple(fc.constantFrom(...frames), fc.array(mutation, { minLength: 1, maxLength: 2 }))
     .map(([frame, mutations]) => mutations.reduce<Buffer>((bytes, mutate) => mutate(bytes), frame));
-  return [...frames, ...fc.sample(changed, { numRuns: count, seed })].map((frame) => {
+  return [...frames, ...(await fc.sample(changed, { numRuns: count, seed }))].map((frame) => {
     const batch = Buffer.concat([plain.subarray(0, RECORD_BATCH_OVERHEAD), frame]);
     batch.writeInt32BE(batch.length - LENGTH_OFFSET - 4, LENGTH_OFFSET);
     batch[COMPRESSION_OFFSET] = Compression[codec];

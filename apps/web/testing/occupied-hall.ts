@@ -35,7 +35,7 @@ export function occupyHall(
     return { firstSeat, size, appeal: appeal * (1.25 - fromMiddle) * (1.15 - order * 0.05) };
   };
   const occupy = (state: 'h' | 's', total: number) => {
-    for (let left = Math.round(total); left > 0; ) {
+    for (let left = Math.round(total); left > 0;) {
       const { firstSeat, size, appeal } = pickGroup();
       const seats = Array.from({ length: Math.min(size, left) }, (_, place) => firstSeat + place);
       if (random() > appeal || seats.some((seat) => free.has(seat) || hall.stateOf(seat) !== '.')) continue;

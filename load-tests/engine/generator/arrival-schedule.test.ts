@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ArrivalSchedule, arrivalSchedule, curveSchedule, shardOf, profiles } from './arrival-schedule.ts';
 
@@ -23,13 +23,13 @@ describe('arrivals', () => {
     expect(within(times, 2000, 3000)).toBe(1000);
   });
 
-  it('are in order, begin immediately, and end within the requested time', () => {
+  it('are in order, begin immediately, and end within the requested time', async () => {
     const parameters = fc.tuple(
       fc.constantFrom(...profiles),
       fc.integer({ min: 1, max: 3000 }),
       fc.integer({ min: 1, max: 5 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(parameters, ([profile, rate, seconds]) => {
         const times = arrivalTimes(profile, rate, seconds);
         expect(times[0]).toBe(0);

@@ -46,7 +46,7 @@ export async function findCapacity<Step extends CapacityStep>(
   let low = 0;
   let high: number | null = null;
   let remaining = bisections;
-  for (let rate = firstRate; rate > low && steps.length < MAX_STEPS; ) {
+  for (let rate = firstRate; rate > low && steps.length < MAX_STEPS;) {
     const first = await offer(rate);
     if (first === null) break;
     const step = first.held ? first : ((await offer(rate)) ?? first);

@@ -124,7 +124,7 @@ export class RawWorkload implements Workload, AsyncDisposable {
     }
     const bytes = builder.build();
     const valueStarts: number[] = [];
-    for (const cursor = new RecordCursor(bytes); cursor.next(); ) valueStarts.push(cursor.valueStart);
+    for (const cursor = new RecordCursor(bytes); cursor.next();) valueStarts.push(cursor.valueStart);
     return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset), valueStarts };
   }
 }

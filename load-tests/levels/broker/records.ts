@@ -88,7 +88,7 @@ function eventText(random: SeededRandom): Uint8Array {
       .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   const pool = Buffer.alloc(POOL_BYTES);
   let occurredAt = Date.UTC(2026, 0, 1);
-  for (let position = 0; position < POOL_BYTES; ) {
+  for (let position = 0; position < POOL_BYTES;) {
     const seat = {
       seatId: `A-${1 + random.below(60)}-${1 + random.below(40)}`,
       epoch: 1,

@@ -1,5 +1,5 @@
 import { checkHistory, HistoryRecorder } from '@seatlog/history';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyVerdict } from './history-verdict.ts';
 import { Ledger } from './ledger.ts';
@@ -59,11 +59,11 @@ describe('the ledger', () => {
     });
   });
 
-  it('agrees with the history checker', () => {
+  it('agrees with the history checker', async () => {
     const sent = 6;
     // The history counts a reordering once, and the ledger counts each record that it affects.
     const comparable = (verdict: Verdict) => ({ ...found(verdict), reordered: verdict.reordered?.found !== 0 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(sent - 1)), (log) => {
         const recorder = new HistoryRecorder();
         for (let value = 0; value < sent; value += 1) {

@@ -32,8 +32,7 @@ export interface LabHarnessOptions {
 }
 
 export type SendResult =
-  | { readonly offset: number; readonly tookMs: number }
-  | { readonly refused: string; readonly message: string };
+  { readonly offset: number; readonly tookMs: number } | { readonly refused: string; readonly message: string };
 
 export class LabHarness implements AsyncDisposable {
   readonly reporter: Reporter;

@@ -90,7 +90,7 @@ async function fillSegment(client: RawClient, batchBytes: number): Promise<numbe
 /** Throws if a batch is missing or corrupt. */
 async function readSegment(client: RawClient, endOffset: number, fetchBytes: number): Promise<FetchCycle> {
   const cycle: FetchCycle = { requests: [], responseBytes: [] };
-  for (let fetchOffset = 0; fetchOffset < endOffset; ) {
+  for (let fetchOffset = 0; fetchOffset < endOffset;) {
     const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: fetchBytes }] }];
     const request = { maxWaitMs: 0, minBytes: 1, topics };
     const response = await client.request(apis.fetch, FETCH_VERSION, request);

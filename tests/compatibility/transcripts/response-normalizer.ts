@@ -18,12 +18,7 @@ import {
 } from '@seatlog/kafka-protocol';
 
 export type NormalizedValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly NormalizedValue[]
-  | { readonly [key: string]: NormalizedValue };
+  null | boolean | number | string | readonly NormalizedValue[] | { readonly [key: string]: NormalizedValue };
 
 /** Numbers within this distance from the base are treated as timestamps. */
 const MAX_TIMESTAMP_DISTANCE_MS = 86_400_000;

@@ -15,7 +15,7 @@ export class WireConnection {
     const received = new EventEmitter();
     this.#frames = on(received, 'frame', { close: ['close'] });
     const splitter = new FrameSplitter((frame) => void received.emit('frame', Uint8Array.from(frame)));
-    socket.on('data', (bytes) => splitter.receive(bytes));
+    socket.on('data', (bytes: Buffer) => splitter.receive(bytes));
     // An error also closes the socket.
     socket.on('error', () => {}).on('close', () => received.emit('close'));
   }

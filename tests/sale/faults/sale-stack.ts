@@ -34,14 +34,7 @@ import {
 const apps = ['booking-api', 'reservation-worker', 'outbox-relay', 'fulfilment'] as const;
 export type AppName = (typeof apps)[number];
 export type ProcessName =
-  | AppName
-  | 'seat-projector'
-  | 'event-statistics'
-  | 'payment-simulator'
-  | 'console'
-  | 'broker-1'
-  | 'redis'
-  | 'postgres';
+  AppName | 'seat-projector' | 'event-statistics' | 'payment-simulator' | 'console' | 'broker-1' | 'redis' | 'postgres';
 
 const RELAY_LEASE_MS = 5_000;
 export const SHORTENED_SETTINGS = {

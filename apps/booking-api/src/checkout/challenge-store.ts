@@ -41,8 +41,7 @@ export interface OpenChallenge extends ChallengeFields {
 
 /** The response of the order, or why it has failed. */
 export type ChallengeOutcome =
-  | { readonly body: string }
-  | { readonly code: ProblemCode; readonly members: BookingProblem['members'] };
+  { readonly body: string } | { readonly code: ProblemCode; readonly members: BookingProblem['members'] };
 
 export type Challenge = OpenChallenge | (ChallengeFields & { readonly outcome: ChallengeOutcome });
 

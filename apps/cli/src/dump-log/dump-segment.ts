@@ -26,7 +26,7 @@ export function* dumpSegment(file: string, options: SegmentOptions): Generator<D
   };
   try {
     const { size } = fstatSync(descriptor);
-    for (let position = 0; position < size; ) {
+    for (let position = 0; position < size;) {
       const header = read(position, protocol.RECORD_BATCH_OVERHEAD);
       if (protocol.batchStateAt(header, 0, size - position) !== 'whole') {
         yield { type: 'problem', message: `found ${size - position} invalid bytes at the end` };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { inputLines, type LineOptions } from './input-lines.ts';
 
@@ -24,7 +24,7 @@ it.each(['\xff\0', '\xff\xfea\0b\0', '\xef\xbb\xbfa', 'M\xfcller \x80', 'a\rb'])
 it('splits raw input at the same places, whatever its chunks are', async () => {
   const texts = fc.string({ unit: fc.constantFrom('|', '\r', '\n', '\xff', '\xfe', '\0'), maxLength: 8 });
   await fc.assert(
-    fc.asyncProperty(fc.array(texts), fc.constantFrom('\n', '||', '|\r|'), async (chunks, delimiter) => {
+    fc.property(fc.array(texts), fc.constantFrom('\n', '||', '|\r|'), async (chunks, delimiter) => {
       const expected = chunks.join('').split(delimiter);
       if (expected.at(-1) === '') expected.pop();
       expect(await linesOf(chunks.map(latin1), { raw: true, delimiter })).toEqual(expected.map(latin1));

@@ -1,5 +1,5 @@
 import { decodeRecords, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeBatch } from './batch-anatomy.ts';
 
@@ -11,7 +11,7 @@ const record = fc.record({
   headers: fc.array(fc.record({ key: fc.string(), value: bytes }), { maxLength: 10 }),
 });
 
-it('W23: the fields cover any batch without gaps or overlaps, and locate the key and the value', () => {
+it('W23: the fields cover any batch without gaps or overlaps, and locate the key and the value', async () => {
   const property = fc.property(
     fc.array(record, { minLength: 1 }),
     fc.nat(),
@@ -36,5 +36,5 @@ it('W23: the fields cover any batch without gaps or overlaps, and locate the key
       );
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -11,7 +11,7 @@ export async function* readRange(
   from: number,
   to: number,
 ): AsyncGenerator<StoredRecord> {
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const batches = await admin.fetchBatches({ topic, partition, offset });
     if (batches.length === 0) throw new Error(`Offset ${offset} of ${topic}-${partition} is not committed yet.`);
     for (const batch of batches) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planSmoke, smokeSize, type Task } from './plan.ts';
 
@@ -8,8 +8,8 @@ const seatsOf = (task: Task): readonly string[] =>
 const soldBy = (task: Task): number => (task.type === 'cancel' && task.nextBuyer === null ? 0 : task.seatIds.length);
 
 describe('the plan of the smoke test', () => {
-  it('assigns each seat to one task and respects the maximum size of an order, for any seed', () => {
-    fc.assert(
+  it('assigns each seat to one task and respects the maximum size of an order, for any seed', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const tasks = planSmoke(free, smokeSize, seed).tasksByBuyer.flat();
         const seats = tasks.flatMap(seatsOf);
@@ -21,8 +21,8 @@ describe('the plan of the smoke test', () => {
     );
   });
 
-  it('sells at least 500 seats to at least 50 concurrent buyers, with all special cases', () => {
-    fc.assert(
+  it('sells at least 500 seats to at least 50 concurrent buyers, with all special cases', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const { tasksByBuyer } = planSmoke(free, smokeSize, seed);
         const tasks = tasksByBuyer.flat();

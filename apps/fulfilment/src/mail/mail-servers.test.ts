@@ -73,6 +73,7 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
         const response = kind.refuse?.(address, attempted.filter((each) => each === address).length);
         done(response ? failure(response) : undefined);
       },
+      // oxlint-disable-next-line typescript/no-misused-promises -- The server waits for `done`.
       async onData(stream, { envelope }, done) {
         const { address } = envelope.rcptTo[0]!;
         await once(stream.resume(), 'end');

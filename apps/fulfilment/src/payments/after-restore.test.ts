@@ -31,7 +31,7 @@ describe.for<[string, PaymentGateway]>([
   async function settle(first: Payment, states: readonly string[]): Promise<Payment> {
     let payment = first;
     for (const order of states.map((live) => orderWith(live, first.amount / SEATS.length))) {
-      for (let isDue = true; isDue; ) {
+      for (let isDue = true; isDue;) {
         const claimed = { payment: planSettlement(payment, order, 1), order, claim: '', attempts: 0 };
         const settled = await settlePayment(claimed, gateway);
         expect([settled.error, cancellationReasonOf(settled.payment, order)]).toEqual([null, null]);

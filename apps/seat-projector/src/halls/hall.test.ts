@@ -2,7 +2,7 @@ import type { CatalogueSeat } from '@seatlog/booking-database';
 import { type Hall, plainSeat } from '@seatlog/seating-plans';
 import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { type HallSnapshot, type SeatState, seatingPlanSchema } from '@seatlog/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ProjectedHall } from './hall.ts';
 
@@ -49,10 +49,10 @@ it('numbers the seats in the order of the plan, and includes missing ones as not
   });
 });
 
-it('a snapshot and the changes after it equal the later snapshot', () => {
+it('a snapshot and the changes after it equal the later snapshot', async () => {
   const state = fc.constantFrom<SeatState>('.', 'h', 's');
   const changes = fc.array(fc.record({ seat: fc.nat(6), state, isTaken: fc.boolean() }));
-  fc.assert(
+  await fc.assert(
     fc.property(changes, changes, (before, after) => {
       const hall = project(stored);
       const set = (index: number, value: SeatState) => hall.set(seats[index]?.seatId ?? 'gala:X-1-1', value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { clampView, fitBounds, toHall, zoomAt } from './map-view.ts';
 
@@ -11,9 +11,9 @@ it('fits the whole hall into the view', () => {
   expect(toHall(view, 500, 300)).toEqual({ x: 0, y: 350 });
 });
 
-it('keeps the point under the pointer in place while zooming', () => {
+it('keeps the point under the pointer in place while zooming', async () => {
   const position = fc.record({ x: fc.nat(1000), y: fc.nat(600), factor: fc.double({ min: 0.2, max: 5, noNaN: true }) });
-  fc.assert(
+  await fc.assert(
     fc.property(position, ({ x, y, factor }) => {
       const view = fitBounds(bounds, size, 1);
       const [before, after] = [view, zoomAt(view, factor, x, y, view.scale)].map((each) => toHall(each, x, y));

@@ -1,5 +1,5 @@
 import { seatStates, type SeatState } from '@seatlog/contracts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { applyChange, replaceStates } from './seat-states.ts';
 
@@ -7,8 +7,8 @@ const SEATS = 30;
 const state = fc.constantFrom(...seatStates);
 const changes = fc.array(fc.array(fc.tuple(fc.nat(SEATS - 1), state), { maxLength: 10 }), { maxLength: 20 });
 
-it('W11: a snapshot and its changes equal the later snapshot', () => {
-  fc.assert(
+it('W11: a snapshot and its changes equal the later snapshot', async () => {
+  await fc.assert(
     fc.property(fc.array(state, { minLength: SEATS, maxLength: SEATS }), changes, (before, batches) => {
       const server = [...before];
       const page: SeatState[] = Array.from({ length: SEATS }, () => '-');

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { GroupChecker } from './testing/group-checker.ts';
 import { RandomMember, PARTITIONS } from './testing/random-member.ts';
@@ -147,9 +147,9 @@ class Scenario {
 }
 
 /** Runs many scenarios and passes the final state of each to `check`. Returns the total number of records written. */
-const scenarios = (check: (scenario: Scenario) => void): number => {
+const scenarios = async (check: (scenario: Scenario) => void): Promise<number> => {
   let written = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(clientSettings, { minLength: MEMBERS, maxLength: MEMBERS }),
       fc.array(groupAction, { minLength: 20, maxLength: 80, size: 'max' }),
@@ -168,8 +168,8 @@ const scenarios = (check: (scenario: Scenario) => void): number => {
 };
 
 describe('a group with random member behaviour', () => {
-  it('becomes stable with each partition assigned to one member when nothing changes any longer', () => {
-    scenarios((scenario) => {
+  it('becomes stable with each partition assigned to one member when nothing changes any longer', async () => {
+    await scenarios((scenario) => {
       scenario.advance(STABILIZATION_MS / TICK_MS);
       const working = scenario.alive;
       expect(working.map(({ activity }) => activity)).toEqual(working.map(() => 'working'));
@@ -179,12 +179,12 @@ describe('a group with random member behaviour', () => {
     });
   });
 
-  it('has meaningful scenarios, which write several generations and commits each', () => {
-    expect(scenarios(() => {}) / RUNS).toBeGreaterThan(6);
+  it('has meaningful scenarios, which write several generations and commits each', async () => {
+    expect((await scenarios(() => {})) / RUNS).toBeGreaterThan(6);
   });
 
-  it('is empty and has no timers after all its members have failed', () => {
-    scenarios((scenario) => {
+  it('is empty and has no timers after all its members have failed', async () => {
+    await scenarios((scenario) => {
       for (let member = 0; member < MEMBERS; member++) scenario.run({ type: 'crash', member });
       scenario.advance(STABILIZATION_MS / TICK_MS);
       expect(scenario.harness.shard.describe(GROUP)?.groupState ?? 'Empty').toBe('Empty');
@@ -192,8 +192,8 @@ describe('a group with random member behaviour', () => {
     });
   });
 
-  it('F28: has the same offsets, generation, members and assignments after a failover', () => {
-    scenarios((scenario) => {
+  it('F28: has the same offsets, generation, members and assignments after a failover', async () => {
+    await scenarios((scenario) => {
       scenario.advance(STABILIZATION_MS / TICK_MS);
       const before = scenario.harness.shard.describe(GROUP);
       const stable = before?.groupState === 'Stable' ? before : null;

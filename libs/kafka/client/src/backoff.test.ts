@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { retryPauseMs } from './backoff.ts';
 
@@ -11,9 +11,9 @@ describe('backoff', () => {
     ]);
   });
 
-  it('adds at most 20 % jitter', () => {
+  it('adds at most 20 % jitter', async () => {
     expect(retryPauseMs(limits, 1, 0)).toBe(80);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), fc.double({ min: 0, max: 0.999, noNaN: true }), (n, f) => {
         const wait = retryPauseMs(limits, n, f);
         expect(wait).toBeGreaterThanOrEqual(80);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader } from './byte-reader.ts';
 import { ByteWriter } from './byte-writer.ts';
@@ -116,8 +116,8 @@ describe('lengths', () => {
 });
 
 describe('text', () => {
-  it('is read as it was written, short or long, ASCII or not', () => {
-    fc.assert(
+  it('is read as it was written, short or long, ASCII or not', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 100, size: 'max' }), (text) => {
         const writer = new ByteWriter(1);
         writer.string(text);

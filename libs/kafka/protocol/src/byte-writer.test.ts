@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader } from './byte-reader.ts';
 import { ByteWriter } from './byte-writer.ts';
@@ -62,9 +62,9 @@ describe('ByteWriter', () => {
     expect(new ByteReader(writer.toBytes()).int32()).toBe(5000);
   });
 
-  it('keeps ids apart that differ in one byte, in any order', () => {
+  it('keeps ids apart that differ in one byte, in any order', async () => {
     const id = fc.tuple(fc.nat(15), fc.nat(3)).map(([at, value]) => Buffer.alloc(16).fill(value, at, at + 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(id), (ids) => {
         const texts = ids.map((bytes) => new ByteReader(bytes).uuid());
         const writer = new ByteWriter();
@@ -75,8 +75,8 @@ describe('ByteWriter', () => {
     );
   });
 
-  it('accepts only ids with 22 characters', () => {
-    fc.assert(
+  it('accepts only ids with 22 characters', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
         const id = new ByteReader(bytes).uuid();
         const writer = new ByteWriter();

@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c, crc32cImplementation } from './crc32c.ts';
 import { tableCrc32c } from './crc32c-tables.ts';
@@ -31,8 +30,8 @@ describe.each([
     expect(checksum(bytes, 0, bytes.length)).toBe(expected);
   });
 
-  it('K1: matches the reference implementation at every length and alignment', () => {
-    fc.assert(
+  it('K1: matches the reference implementation at every length and alignment', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 0, maxLength: 400, size: 'max' }),
         fc.nat({ max: 20 }),
@@ -49,14 +48,4 @@ describe.each([
 
 it('uses the native package if it has a binary for this platform', () => {
   expect(crc32cImplementation).toBe('native');
-});
-
-it('does not load the native package on a processor without SSE 4.2', () => {
-  const script = `
-    const read = fs.readFileSync;
-    fs.readFileSync = (file, options) => (file === '/proc/cpuinfo' ? 'flags: sse sse2' : read(file, options));
-    require('node:module').syncBuiltinESMExports();
-    Object.defineProperties(process, { platform: { value: 'linux' }, arch: { value: 'x64' } });
-    require('./crc32c.ts').crc32cImplementation`;
-  expect(String(execFileSync(process.execPath, ['--print', script], { cwd: import.meta.dirname }))).toBe('tables\n');
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameSplitter, type FrameSplitterOptions } from './frame-splitter.ts';
 import { EAGER_FRAME_BYTES } from './limits.ts';
@@ -34,8 +34,8 @@ const streams = fc.oneof(
 );
 
 describe('FrameSplitter', () => {
-  it('F41: returns the same frames in separate memory however the stream is split', () => {
-    fc.assert(
+  it('F41: returns the same frames in separate memory however the stream is split', async () => {
+    await fc.assert(
       fc.property(streams, fc.constantFrom(1, 1024, EAGER_FRAME_BYTES), ([sent, reads], eagerBytes) => {
         const got: Uint8Array[] = [];
         const splitter = new FrameSplitter((frame, isBorrowed) => got.push(isBorrowed ? Buffer.from(frame) : frame), {
@@ -49,8 +49,8 @@ describe('FrameSplitter', () => {
     );
   });
 
-  it('F41: returns the same frames if all are assembled in the same memory', () => {
-    fc.assert(
+  it('F41: returns the same frames if all are assembled in the same memory', async () => {
+    await fc.assert(
       fc.property(streams, fc.constantFrom(1, 1024), ([sent, reads], eagerBytes) => {
         const reused = Buffer.alloc(70_000);
         const got: Uint8Array[] = [];

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { internString } from './interned-strings.ts';
 
-it('returns the string, or null if it cannot be cached', () => {
+it('returns the string, or null if it cannot be cached', async () => {
   const texts = fc.array(fc.oneof(fc.string({ maxLength: 80 }), fc.string({ unit: 'grapheme', maxLength: 20 })));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.nat({ max: 5 }), (list, before) => {
       for (const text of list) {
         const bytes = Buffer.from(`${'x'.repeat(before)}${text}y`);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteWriter } from './byte-writer.ts';
 import { readSinglePartitionProduce, writeSinglePartitionProduceResponse } from './single-partition-produce.ts';
@@ -37,8 +37,8 @@ function frameOf(version: number, clientId: string | null, body: Parameters<type
 }
 
 describe.each(versions)('version %i', (version) => {
-  it('reads requests with one partition like the general path, and leaves all others to it', () => {
-    fc.assert(
+  it('reads requests with one partition like the general path, and leaves all others to it', async () => {
+    await fc.assert(
       fc.property(fc.option(text), requests, (clientId, body) => {
         const lone = readSinglePartitionProduce(frameOf(version, clientId, body));
         const [topic] = body.topicData;
@@ -65,10 +65,10 @@ describe.each(versions)('version %i', (version) => {
     );
   });
 
-  it('F42: reads corrupt bytes like the general path, or leaves them to it', () => {
+  it('F42: reads corrupt bytes like the general path, or leaves them to it', async () => {
     const lone = requests.filter(({ topicData }) => topicData.length === 1);
     const changes = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(lone, changes, fc.nat(), (body, damage, cut) => {
         const whole = frameOf(version, 'a client', body);
         for (const [place, byte] of damage) whole[place % Math.min(60, whole.length)] = byte;
@@ -91,14 +91,14 @@ describe.each(versions)('version %i', (version) => {
     );
   });
 
-  it('writes the same response bytes as the general path, at any position', () => {
+  it('writes the same response bytes as the general path, at any position', async () => {
     const offsets = fc.integer({ min: -1, max: Number.MAX_SAFE_INTEGER });
     const responses = fc.record({
       topic: text,
       index: fc.nat(),
       correlationId: fc.integer({ min: -1, max: 9 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(responses, offsets, offsets, offsets, (fields, baseOffset, logAppendTime, logStartOffset) => {
         const writer = new ByteWriter();
         const before = new Uint8Array(2000);

@@ -88,7 +88,7 @@ export class VirtualTime {
   }
 
   async #settle(): Promise<void> {
-    for (let idleTurns = 0; idleTurns < MIN_IDLE_TURNS; ) {
+    for (let idleTurns = 0; idleTurns < MIN_IDLE_TURNS;) {
       await nextEventLoopTurn();
       idleTurns = this.#deferred === 0 ? idleTurns + 1 : 0;
     }

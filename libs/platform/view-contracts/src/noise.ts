@@ -4,15 +4,9 @@
  * It computes Student's interval for the ratio of the two series. It uses logarithms, because a slow machine changes all
  * figures by a factor.
  */
-// @ts-expect-error jStat has no type declarations.
-import jStat from 'jstat';
+import { jStat } from 'jstat';
 
-const { mean, variance, normal, studentt } = jStat as {
-  readonly mean: (values: Samples) => number;
-  readonly variance: (values: Samples, isSample: true) => number;
-  readonly normal: { inv(probability: number, mean: number, deviation: number): number };
-  readonly studentt: { inv(probability: number, degreesOfFreedom: number): number };
-};
+const { mean, variance, normal, studentt } = jStat;
 
 export const DEFAULT_TOLERANCE = 0.2;
 /** Fewer samples say too little about their noise. */

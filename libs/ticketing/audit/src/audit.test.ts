@@ -1,5 +1,5 @@
 import { orderIdOf, type PaymentEntry } from '@seatlog/booking';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Action, EVENT_ID, factsOf, type Sale, seatIdOf } from './testing/sale.ts';
 import { audit } from './audit.ts';
@@ -68,7 +68,7 @@ describe('the audit of a correct sale', () => {
     });
   });
 
-  it('finds no violations, whatever the course of the sale', () => {
+  it('finds no violations, whatever the course of the sale', async () => {
     const action = fc.oneof(
       {
         weight: 4,
@@ -87,7 +87,7 @@ describe('the audit of a correct sale', () => {
       actions: fc.array(action, { maxLength: 40 }),
       turns: fc.array(fc.nat(2), { minLength: 1, maxLength: 20 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sale, (one) => {
         expect(audit(factsOf(one)).violations).toEqual([]);
       }),

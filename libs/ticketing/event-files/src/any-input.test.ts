@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exportEvent } from './export-event.ts';
 import type { ParsedEvent } from './parse-event.ts';
@@ -82,9 +82,9 @@ describe('any edit gives problems with their lines, or an event whose export is 
       planOf('Pit', ['A', 'B'], ['1', '2'], 'Best'),
       (text: string) => expectEventOrProblems(`${HEAD}plan: a.json\nprices: { Best: 5 }`, { 'a.json': text }),
     ],
-  ])('%s', (_, original, check) => {
+  ])('%s', async (_, original, check) => {
     expect(check(original)).toBe(true);
-    fc.assert(
+    await fc.assert(
       fc.property(edited(original), (text) => void check(text)),
       { numRuns: 300 },
     );
@@ -116,8 +116,8 @@ describe('any labels are exported as they are', () => {
     .map((parts) => parts.join(''));
   const labels = fc.uniqueArray(label, { minLength: 1, maxLength: 3 });
 
-  it('from sections', () => {
-    fc.assert(
+  it('from sections', async () => {
+    await fc.assert(
       fc.property(label, labels, labels, label, (name, rows, seats, category) => {
         const section = { name, rows: rows.join(), seats: seats.join(), category, price: 5 };
         expectEventOrProblems(`${HEAD}venue: ${JSON.stringify({ name })}\nsections: [${JSON.stringify(section)}]`, {});
@@ -126,8 +126,8 @@ describe('any labels are exported as they are', () => {
     );
   });
 
-  it('from a plan', () => {
-    fc.assert(
+  it('from a plan', async () => {
+    await fc.assert(
       fc.property(label, labels, labels, (zone, rows, seats) => {
         expectEventOrProblems(`${HEAD}plan: a.json\nprices: { Best: 5 }`, {
           'a.json': planOf(zone, rows, seats, 'Best'),

@@ -33,7 +33,7 @@ export function describeLogo(name: string, content: Uint8Array): Logo {
 /** A chunk has its length, its type, its data, and a checksum of the last two. */
 function sizeOfPng(bytes: Buffer): Size | null {
   const types: string[] = [];
-  for (let at = PNG_SIGNATURE.length; at < bytes.length; ) {
+  for (let at = PNG_SIGNATURE.length; at < bytes.length;) {
     if (at + 12 > bytes.length) return null;
     const end = at + 8 + bytes.readUInt32BE(at);
     if (end + 4 > bytes.length || crc32(bytes.subarray(at + 4, end)) !== bytes.readUInt32BE(end)) return null;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -30,7 +30,7 @@ describe.each(topologies)(
     const fixture = fixtureOfSuite(() => seatLockFixture(topology));
     afterEach(() => vi.restoreAllMocks());
 
-    const sale = fc.asyncProperty(sales, async (taken) => {
+    const sale = fc.property(sales, async (taken) => {
       await fixture.reset();
       const model = new BasketModel(fixture.lock, fixture.redis);
       for (const step of taken) expect(await model.take(step)).toEqual([]);
@@ -54,8 +54,8 @@ describe.each(topologies)(
           wasRemoved ||= after !== undefined;
           return execute.call(this, before + (after ?? ''), ...rest);
         });
-        const { failed } = await fc.check(sale, { numRuns: 1000, endOnFailure: true });
-        expect([wasRemoved, failed]).toEqual([true, true]);
+        await expect(fc.assert(sale, { numRuns: 1000, endOnFailure: true })).rejects.toThrow('Property failed');
+        expect(wasRemoved).toBe(true);
       },
     );
   },

@@ -138,9 +138,7 @@ export type BasketResult =
   | { readonly type: 'not-loaded' };
 
 export type ExtensionResult =
-  | { readonly type: 'extended'; readonly hold: Hold }
-  | { readonly type: 'none-left' }
-  | { readonly type: 'gone' };
+  { readonly type: 'extended'; readonly hold: Hold } | { readonly type: 'none-left' } | { readonly type: 'gone' };
 
 export interface ReconcileReport {
   /** Number of seats that were marked as sold. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SeatPicker, type SeatWish, WHOLE_HALL } from './best-seats.ts';
 import type { HallSeat } from './hall.ts';
@@ -66,9 +66,9 @@ it('E6: fills even rows with pairs of neighbours', () => {
   expect(Array.from({ length: 12 }, () => take({ count: 2 })).join()).toMatch(/^(\w-\d \w-\d,?){12}$/);
 });
 
-it('E6: refuses only if too few seats are free, and picks no seat twice', () => {
+it('E6: refuses only if too few seats are free, and picks no seat twice', async () => {
   const rows = fc.array(fc.stringMatching(/^\.[.xr ]{0,12}$/), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.array(fc.integer({ min: 1, max: 6 })), fc.nat(3), (hall, counts, skip) => {
       const { take } = hallOf(hall);
       let free = hall.join('').replaceAll(/[x ]/g, '').length;

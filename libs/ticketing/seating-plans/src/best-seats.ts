@@ -142,7 +142,7 @@ export class SeatPicker {
   #bestInBlock(seats: readonly number[], count: number, isFree: IsFree, isTidy: boolean) {
     let best = { start: -1, cost: Infinity };
     for (let from = 0, end = 0; from + count <= seats.length; from = end + 1) {
-      for (end = from; end < seats.length && isFree(seats[end] ?? 0); ) end += 1;
+      for (end = from; end < seats.length && isFree(seats[end] ?? 0);) end += 1;
       for (let start = from; start + count <= end; start += 1) {
         const before = start - from;
         const after = end - start - count;

@@ -1,7 +1,7 @@
 // @module-tag long
 import { type SeatingPlan, seatIdsOf, seatingPlanSchema } from '@seatlog/contracts';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { distance } from './geometry.ts';
 import { HallLayout } from './hall-layout.ts';
@@ -24,11 +24,11 @@ const blocksOf = (layout: HallLayout) =>
   layout.rows.flatMap(({ blocks }) => blocks.map((block) => block.map((seat) => layout.labelOf(seat)).join(' ')));
 
 describe('a plan without positions', () => {
-  it('W14: finds each seat at its position, and everywhere in its square', () => {
+  it('W14: finds each seat at its position, and everywhere in its square', async () => {
     const size = (max: number) => fc.integer({ min: 1, max });
     const aisles = fc.uniqueArray(fc.integer({ min: -12, max: 12 }), { maxLength: 3 });
     const plans = fc.tuple(size(24), size(20), size(60), aisles).map((values) => planOf(...values));
-    fc.assert(
+    await fc.assert(
       fc.property(plans, fc.nat(), fc.double({ min: -0.3, max: 0.3, noNaN: true }), (plan, number, shift) => {
         const layout = new HallLayout(plan);
         const seat = number % plan.seats;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Hall, type HallSeat, plainSeat, seatFlags } from './hall.ts';
 import { PackedHall } from './packed-hall.ts';
@@ -30,8 +30,8 @@ const details = fc.record(
 const seat = fc.tuple(place, details).map(([at, rest]): HallSeat => ({ ...plainSeat('a-1', at), ...rest }));
 const seats = fc.uniqueArray(seat, { selector: ({ seatId }) => seatId, maxLength: 150, size: 'max' });
 
-it('unpacks to the same hall, and finds exactly its seats without unpacking', () => {
-  fc.assert(
+it('unpacks to the same hall, and finds exactly its seats without unpacking', async () => {
+  await fc.assert(
     fc.property(seats, seats, (own, others) => {
       const packed = new PackedHall('a-1', PackedHall.of('a-1', hallOf(own)).parts);
       expect(packed.unpack()).toEqual(hallOf(own));

@@ -102,7 +102,7 @@ export class PriceList {
   #lastRunUpTo(key: string): Run | undefined {
     const { text } = this;
     let found: number | undefined;
-    for (let low = 0, high = text.length; low < high; ) {
+    for (let low = 0, high = text.length; low < high;) {
       const start = text.lastIndexOf('\n', ((low + high) >> 1) - 1) + 1;
       if (text.slice(start, start + key.length) > key) high = start;
       else {

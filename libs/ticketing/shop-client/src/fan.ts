@@ -150,7 +150,7 @@ export class Fan extends Visit {
   protected override async think(basket: Basket): Promise<boolean> {
     const { eventId, wish, pause } = this.#options;
     let remainingMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
-    for (let hold: Extension = basket; hold.extensionsLeft > 0 && !wish.leaves; ) {
+    for (let hold: Extension = basket; hold.extensionsLeft > 0 && !wish.leaves;) {
       const safeMs = EXTENDING_SHARE * (hold.heldUntil - hold.now);
       if (remainingMs <= safeMs) break;
       if (!(await pause(safeMs))) return false;

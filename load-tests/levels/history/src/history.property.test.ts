@@ -1,5 +1,5 @@
 // Random runs against one correct log have no anomaly. The same run with one change has one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkHistory } from './check-history.ts';
 import type { HistoryEntry } from './history.ts';
@@ -59,16 +59,16 @@ function recordRun(steps: readonly Step[]): HistoryRecorder {
 }
 
 describe('histories of a correct log', () => {
-  it('have no anomaly', () => {
-    fc.assert(
+  it('have no anomaly', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         expect(checkHistory(recordRun(steps).history)).toEqual([]);
       }),
     );
   });
 
-  it('have one if an acknowledged record is removed from everything that was read', () => {
-    fc.assert(
+  it('have one if an acknowledged record is removed from everything that was read', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), fc.nat(), (steps, pick) => {
         const { history } = recordRun(steps);
         const sends = steps.filter((one) => one.do === 'send');

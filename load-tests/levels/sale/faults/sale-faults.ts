@@ -9,8 +9,7 @@ import { parseMix, profiles } from '../buyers/profiles.ts';
 
 type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
 type Action =
-  | { readonly type: 'broker'; readonly fault: NamedFault }
-  | { readonly type: ProcessAction; readonly process: string };
+  { readonly type: 'broker'; readonly fault: NamedFault } | { readonly type: ProcessAction; readonly process: string };
 
 /** `atMs` is the earliest start, since the start of the measurement. */
 export type SaleFault = Action & { readonly atMs: number };

@@ -45,7 +45,7 @@ function measure(model: Model, signs: Partial<MeasuredSale> = {}) {
     .toSorted((a, b) => a.acceptedAt - b.acceptedAt)
     .flatMap((order) => order.partitions.map((partition) => ({ ...order, partition })));
   for (const queue of Map.groupBy(records, ({ partition }) => partition % shop.workers).values()) {
-    for (let at = 0; queue.length > 0; ) {
+    for (let at = 0; queue.length > 0;) {
       at = Math.max(at, queue[0]!.acceptedAt);
       const batch = queue.splice(0, Math.min(shop.maxBatch, queue.filter(({ acceptedAt }) => acceptedAt <= at).length));
       at +=

@@ -130,7 +130,7 @@ export function queueBatches(
   queue: { enqueue(batch: QueuedBatch): void },
 ): number {
   let lastOffset = -1;
-  for (let position = 0; position < batches.length; ) {
+  for (let position = 0; position < batches.length;) {
     const size = batchSizeInBytes(batches, position);
     const batch = size === batches.length ? batches : batches.subarray(position, position + size);
     const baseOffset = batchBaseOffset(batch);

@@ -104,7 +104,7 @@ export class BatchCleaner {
     const isExpired = this.#isExpired(batch);
     const retained: number[] = [];
     let hasTombstone = false;
-    for (const cursor = new RecordCursor(batch); cursor.next(); ) {
+    for (const cursor = new RecordCursor(batch); cursor.next();) {
       const key = cursor.key();
       const isTombstone = cursor.valueLength < 0;
       if (key === null) this.keylessRecords += 1;

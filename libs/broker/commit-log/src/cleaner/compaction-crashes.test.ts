@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CompactionModel } from '../testing/compaction-model.ts';
 
@@ -8,8 +8,8 @@ const RUNS = Number(process.env['COMPACTION_RUNS'] ?? 20);
 describe('a compacted log', () => {
   it('K10, C3, C5, C12: has the last committed value of each key and the same producers, whatever was written', {
     timeout: 120_000 + 2000 * RUNS,
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.noShrink(fc.nat()), (seed) => new CompactionModel(seed).run()),
       { numRuns: RUNS },
     );

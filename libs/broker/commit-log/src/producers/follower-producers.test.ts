@@ -1,7 +1,7 @@
 // @module-tag long
 /** Producer state on followers, and their responses to retries after they become leader (F29). */
 import { batchBaseOffset, batchBaseSequence, batchesIn, batchProducerId } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LogError } from '../log-error.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -147,8 +147,8 @@ describe('replicas after random failovers', () => {
     },
   );
 
-  it('F29: contain each batch once, in order, at the offset that its retry receives', () => {
-    fc.assert(
+  it('F29: contain each batch once, in order, at the offset that its retry receives', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 50, size: 'max' }), (steps) => {
         const replicas = [0, 1, 2].map(() => openTestDirectory(SMALL_SEGMENTS));
         const replica = (id: number): TestDirectory => {
@@ -207,7 +207,7 @@ function retryAll(leader: TestDirectory, next: ReadonlyMap<number, number>, epoc
 
 function batchesOf(log: PartitionLog): readonly (readonly [number, number, number])[] {
   const found: (readonly [number, number, number])[] = [];
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const read = log.read(offset, { maxBytes: 10_000, upperBound: log.logEndOffset });
     for (const bytes of read.records) {
       for (const batch of batchesIn(bytes)) {

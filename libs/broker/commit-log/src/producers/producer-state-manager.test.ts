@@ -1,5 +1,5 @@
 import { BatchHeaderView, setBaseOffset } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ProducerStateManager, readProducerSequence, readTransactionStep } from './producer-state-manager.ts';
 import { type TestBatchOptions, testBatch } from '../testing/test-batch.ts';
@@ -105,14 +105,14 @@ describe('producers', () => {
     expect([...replayed.entries]).toEqual([...appended.producers.entries]);
   });
 
-  it('have the same state after replaying any log as after appending it', () => {
+  it('have the same state after replaying any log as after appending it', async () => {
     const batch = fc.record({
       producerId: fc.integer({ min: -1, max: 3 }),
       newEpoch: fc.integer({ min: 0, max: 9 }).map((random) => random === 0),
       type: fc.constantFrom('plain', 'plain', 'plain', 'transactional', 'end'),
       isAsked: fc.integer({ min: 0, max: 4 }).map((random) => random === 0),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(batch, { maxLength: 60 }), (batches) => {
         const appended = new ProducerStateManager(0);
         const replayed = new ProducerStateManager(0);

@@ -1,5 +1,5 @@
 import { encodeTransactionMarkerBatch, type TransactionMarker } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AbortedTransaction, AppendOptions, PartitionLog } from '../partition-log.ts';
 import { readProducerSequence } from './producer-state-manager.ts';
@@ -135,7 +135,7 @@ describe('transactions in a log', () => {
     expect(rangesOf(log.abortedTransactions(0, 2))).toEqual([[0, 1]]);
   });
 
-  it('X6, X7: are returned for every range that they overlap, after any crash or truncation', () => {
+  it('X6, X7: are returned for every range that they overlap, after any crash or truncation', async () => {
     const types = [
       'data',
       'data',
@@ -153,7 +153,7 @@ describe('transactions in a log', () => {
       minLength: 40,
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.nat(), (drawn, seed) => {
         let test: TestDirectory = openTestDirectory({ config: { segmentBytes: 500 }, seed });
         const written: WrittenBatch[] = [];

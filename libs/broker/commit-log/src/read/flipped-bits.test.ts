@@ -6,7 +6,7 @@ import {
   MemoryRecordsBuilder,
   RECORD_BATCH_OVERHEAD,
 } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LogError } from '../log-error.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -112,7 +112,7 @@ describe.for(['delete', 'compact'] as const)('a flipped bit in a log with the po
     bytesOf(/\.txn/, all),
   );
 
-  it('Z8: changes no result of a read, unless the read fails', () => {
+  it('Z8: changes no result of a read, unless the read fails', async () => {
     expect(expected).not.toContain(REFUSED);
     expect(sound.files.stat(`${FOLDER}/offset-gaps`) !== null).toBe(policy === 'compact');
     const property = fc.property(places, fc.nat(7), fc.boolean(), ([path, position], bit, isAtRest) => {
@@ -125,7 +125,7 @@ describe.for(['delete', 'compact'] as const)('a flipped bit in a log with the po
       expect(results.filter((result, index) => result !== REFUSED && result !== expected[index])).toEqual([]);
       if (policy === 'delete' && !path.endsWith('.log')) expect(results).not.toContain(REFUSED);
     });
-    fc.assert(property, { numRuns: RUNS, endOnFailure: true });
+    await fc.assert(property, { numRuns: RUNS, endOnFailure: true });
   });
 
   it.for([

@@ -1,5 +1,5 @@
 import { batchBaseOffset } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LogRead } from '../partition-log.ts';
 import { testBatch } from '../testing/test-batch.ts';
@@ -163,7 +163,7 @@ describe('reads', () => {
     expect(third.records[0]?.buffer).not.toBe(buffer);
   });
 
-  it('K3, K7: return the same from memory and from files, for any offset, limit and bound', () => {
+  it('K3, K7: return the same from memory and from files, for any offset, limit and bound', async () => {
     const sizes = fc.array(fc.tuple(fc.integer({ min: 61, max: 9000 }), fc.integer({ min: 1, max: 5 })), {
       minLength: 1,
       maxLength: 40,
@@ -174,7 +174,7 @@ describe('reads', () => {
       fc.double({ min: 0, max: 1.1, noNaN: true }),
     );
     const segmentBytes = fc.constantFrom(14, 3000, 1_000_000);
-    fc.assert(
+    await fc.assert(
       fc.property(
         sizes,
         fc.array(query, { minLength: 1, maxLength: 10 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { testBatch } from '../testing/test-batch.ts';
 import { openTestDirectory, type TestDirectory } from '../testing/test-directory.ts';
@@ -47,9 +47,9 @@ describe('lookup by timestamp', () => {
     expect(log.findMaxTimestamp(8)?.baseOffset).toBe(4);
   });
 
-  it('returns the same as a scan for any timestamps, segment sizes and bounds, also after a restart', () => {
+  it('returns the same as a scan for any timestamps, segment sizes and bounds, also after a restart', async () => {
     const times = fc.array(fc.integer({ min: 0, max: 50 }), { minLength: 1, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.constantFrom(14, 450, 100_000), fc.nat(80), (timestamps, segmentBytes, bound) => {
         const live = filled(timestamps, segmentBytes);
         const batches = timestamps.map((timestamp, place) => ({ timestamp, baseOffset: place * 2 }));

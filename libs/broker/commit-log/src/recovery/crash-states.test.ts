@@ -1,6 +1,6 @@
 // @module-tag long
 import { SeededRandom, MemoryFileSystem } from '@seatlog/runtime/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LogConfig } from '../log-config.ts';
 import { contentsOf, CrashModel, type LogAction } from '../testing/crash-model.ts';
@@ -214,7 +214,7 @@ function appendAfterRecovery(test: TestDirectory, topic: string, model: CrashMod
 describe('a log after a crash', () => {
   it('F1, F5: is a contiguous prefix of the appended batches, contains all acknowledged ones, and stays the same', {
     timeout: 120_000 + 200 * CRASH_STATES,
-  }, () => {
-    fc.assert(fc.property(scenario, expectLogSurvives), { numRuns: CRASH_STATES });
+  }, async () => {
+    await fc.assert(fc.property(scenario, expectLogSurvives), { numRuns: CRASH_STATES });
   });
 });

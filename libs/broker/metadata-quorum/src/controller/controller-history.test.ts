@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MetadataImage, PartitionImage } from '../image/metadata-image.ts';
 import { isActive, LeaderRecoveryState, NO_LEADER } from '../image/metadata-image.ts';
@@ -104,8 +104,8 @@ const beginning: readonly ClusterStep[] = [
 const histories = clusterStories.map((scenario) => [...beginning, ...scenario]);
 
 describe('random controller histories', () => {
-  it('R20: keep every image valid, with and without eligible leader replicas', () => {
-    fc.assert(
+  it('R20: keep every image valid, with and without eligible leader replicas', async () => {
+    await fc.assert(
       fc.property(histories, fc.boolean(), (scenario, elr) => {
         const epochs = new EpochChecker();
         const cluster = new TestCluster();
@@ -129,8 +129,8 @@ describe('random controller histories', () => {
     );
   });
 
-  it('R20: only elect leaders with all acknowledged records, unless the partition is RECOVERING', () => {
-    fc.assert(
+  it('R20: only elect leaders with all acknowledged records, unless the partition is RECOVERING', async () => {
+    await fc.assert(
       fc.property(histories, (scenario) => {
         const acknowledged = new AcknowledgedChecker();
         runScenario(scenario, ({ image }, step) => acknowledged.check(image, step));

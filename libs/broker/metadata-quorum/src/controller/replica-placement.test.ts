@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { SeededRandom } from '@seatlog/runtime/testing';
@@ -77,9 +77,9 @@ describe('placeReplicas', () => {
     ]);
   });
 
-  it('distributes leaders evenly, repeats no broker, and uses as many racks as possible', () => {
+  it('distributes leaders evenly, repeats no broker, and uses as many racks as possible', async () => {
     const rackOf = fc.constantFrom<string | null>('a', 'b', 'c', null);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(rackOf, { minLength: 1, maxLength: 9 }),
         fc.integer({ min: 1, max: 40 }),

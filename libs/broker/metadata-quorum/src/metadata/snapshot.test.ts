@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { emptyImage } from '../image/metadata-image.ts';
 import { applyRecords } from '../image/image-draft.ts';
@@ -16,8 +16,8 @@ function attempt<Result>(action: () => Result): Result | string {
 }
 
 describe('snapshots', () => {
-  it('recreate the same image from its records', () => {
-    fc.assert(
+  it('recreate the same image from its records', async () => {
+    await fc.assert(
       fc.property(clusterStories, (scenario) => {
         const image = runScenario(scenario);
         expect(applyRecords(emptyImage, [...imageRecords(image)], image.lastOffset, image.lastEpoch)).toEqual(image);
@@ -25,8 +25,8 @@ describe('snapshots', () => {
     );
   });
 
-  it('F26: restore the image with its offset and epoch', () => {
-    fc.assert(
+  it('F26: restore the image with its offset and epoch', async () => {
+    await fc.assert(
       fc.property(clusterStories, (scenario) => {
         const image = runScenario(scenario);
         const bytes = Buffer.concat([...encodeSnapshot(image, 1_700_000_000_000)]);

@@ -1,5 +1,5 @@
 /** Random sequences of controller operations on a cluster. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ZERO_UUID } from '@seatlog/kafka-protocol';
 import { ConfigOperation, incrementalAlterConfigs } from '../controller/alter-configs.ts';
 import {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assignDirectories } from '../controller/assign-replicas-to-dirs.ts';
 import { maybeBalancePartitionLeaders, electLeaders, ElectionType } from '../controller/elect-leaders.ts';
 import { reassignPartitions } from '../controller/reassign-partitions.ts';

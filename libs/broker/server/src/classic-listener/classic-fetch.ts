@@ -59,7 +59,7 @@ function readSlice(
     let sizeBytes = 0;
     for (const batch of read.records.flatMap((bytes) => [...batchesIn(bytes)])) {
       if (batchIsControl(batch) || (batchIsTransactional(batch) && isAborted(batch))) continue;
-      for (const cursor = new RecordCursor(batch); cursor.next(); ) {
+      for (const cursor = new RecordCursor(batch); cursor.next();) {
         if (cursor.offset < offset) continue;
         const record = encodeClassicRecord(cursor.offset, cursor.timestamp, {
           key: cursor.key(),

@@ -1,7 +1,7 @@
 import { apis, Compression, decodeRecords, encodeTransactionMarkerBatch, ProtocolError } from '@seatlog/kafka-protocol';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import type { Network } from '@seatlog/runtime';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../config/load.ts';
 import { nodeNetwork } from '../network/node-network.ts';
@@ -159,9 +159,9 @@ describe('the classic listener', () => {
     ['a negative length', '00 0001 61 00000000 00000001 fffffffc 00000000'],
   ])('H6: closes the connection after %s', (_, request) => expectResponse(request, 'closed'));
 
-  it('H6: decodes or rejects any damaged frame', () => {
+  it('H6: decodes or rejects any damaged frame', async () => {
     const damage = fc.array(fc.tuple(fc.nat(21), fc.constantFrom(0, 1, 2, 3, 4, 0x7f, 0x80, 0xff)), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (changes) => {
         const frame = Buffer.from(hex('00 0001 61 00000000 00000001 00000001 6b 00000001 76'), 'hex');
         for (const [position, byte] of changes) frame[position] = byte;

@@ -83,7 +83,7 @@ class RecordingLog implements Logger {
 function collectIds(socket: Socket): number[] {
   const ids: number[] = [];
   let rest = Buffer.alloc(0);
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     rest = Buffer.concat([rest, chunk]);
     while (rest.length >= 8) {
       ids.push(rest.readInt32BE(4));

@@ -3,7 +3,7 @@
 import { createClient, type KafkaClient, type KafkaClientError } from '@seatlog/kafka-client';
 import { batchesIn } from '@seatlog/kafka-protocol';
 import type { MemoryFileSystem } from '@seatlog/runtime/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { batchOf, startTestBroker, type TestBroker } from '../testing/test-broker.ts';
 
@@ -97,6 +97,6 @@ async function check(sample: readonly Flip[]): Promise<void> {
 }
 
 it('Z8: after any bit of a segment or an index has flipped, the client delivers the written records or fails', async () => {
-  const sample = fc.sample(flips, FLIPS);
+  const sample = await fc.sample(flips, { numRuns: FLIPS });
   while (sample.length > 0) await check(sample.splice(0, TOPICS_PER_BROKER));
 });

@@ -34,8 +34,7 @@ export interface ProduceRequest {
 
 /** The options with which a transactional batch is appended, or the reason why it must not be. */
 export type Verification =
-  | { readonly options: AppendOptions }
-  | { readonly errorCode: number; readonly reason: string };
+  { readonly options: AppendOptions } | { readonly errorCode: number; readonly reason: string };
 
 /** Calls `done` exactly once, possibly synchronously. For each producer and log, the calls keep their order. */
 export type VerifyBatch = (

@@ -74,7 +74,7 @@ function formatOid(bytes: Buffer): string {
 function childrenOf(parent: Element | undefined): readonly Element[] {
   if (parent === undefined) throw new RangeError('missing element');
   const children: Element[] = [];
-  for (let at = 0; at < parent.content.length; ) {
+  for (let at = 0; at < parent.content.length;) {
     const child = readElement(parent.content, at);
     children.push(child);
     at += child.encoded.length;

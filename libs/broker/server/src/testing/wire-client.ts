@@ -24,7 +24,7 @@ export class WireClient implements AsyncDisposable {
   private constructor(socket: Socket) {
     this.socket = socket;
     const splitter = new FrameSplitter((frame) => this.#deliver(Uint8Array.from(frame)));
-    socket.on('data', (chunk) => splitter.receive(chunk));
+    socket.on('data', (chunk: Buffer) => splitter.receive(chunk));
     socket.on('error', () => {});
     socket.on('close', () => {
       this.#isClosed = true;

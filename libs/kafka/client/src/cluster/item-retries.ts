@@ -11,9 +11,7 @@ import type { Cluster } from './cluster.ts';
 
 /** undefined if the response has no result for the item. */
 export type ItemOutcome<Result> =
-  | { readonly result: Result; readonly error?: undefined }
-  | { readonly error: KafkaClientError }
-  | undefined;
+  { readonly result: Result; readonly error?: undefined } | { readonly error: KafkaClientError } | undefined;
 
 /**
  * `attempt` returns the outcomes in the order of the pending items. Its `timeoutMs` is the time until the deadline in

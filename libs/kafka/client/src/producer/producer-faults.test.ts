@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KafkaClientError } from '../errors.ts';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
@@ -110,7 +110,7 @@ const seeds = fc.integer({ min: 1, max: 2 ** 31 });
 describe('producer under faults', () => {
   it('K15 F29: writes each record once and in order despite faults, and returns its offset', async () => {
     await fc.assert(
-      fc.asyncProperty(seeds, fc.constantFrom(0.1, 0.3, 0.5), async (seed, rate) => {
+      fc.property(seeds, fc.constantFrom(0.1, 0.3, 0.5), async (seed, rate) => {
         const { cluster, results } = await sendThroughFaults(seed, rate, {});
         expect(results.length).toBe(BURSTS * 6);
         expect(contradictions(cluster, results)).toEqual([]);
@@ -122,7 +122,7 @@ describe('producer under faults', () => {
   it('T2: a record that is reported as not-written is not in the log, even after delivery timeouts', async () => {
     let failures = 0;
     await fc.assert(
-      fc.asyncProperty(seeds, async (seed) => {
+      fc.property(seeds, async (seed) => {
         const { cluster, results } = await sendThroughFaults(seed, 0.7, { deliveryTimeoutMs: 500 });
         failures += results.filter(({ result }) => result instanceof KafkaClientError).length;
         expect(contradictions(cluster, results)).toEqual([]);

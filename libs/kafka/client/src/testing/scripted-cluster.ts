@@ -222,7 +222,7 @@ class ScriptedConnection implements Link {
 
   #deliver(bytes: Uint8Array): void {
     if (this.#cluster.silent.has(this.brokerId)) return;
-    for (let position = 0; position < bytes.length && !this.#ended; ) {
+    for (let position = 0; position < bytes.length && !this.#ended;) {
       const target = this.#events.target();
       const length = Math.min(target.length, bytes.length - position);
       target.set(bytes.subarray(position, position + length));

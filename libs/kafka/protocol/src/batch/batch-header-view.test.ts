@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as header from './batch-header.ts';
 import { BatchHeaderView } from './batch-header-view.ts';
@@ -33,8 +33,8 @@ const headerBytes = fc
   });
 
 describe('BatchHeaderView, for many batches in one byte range', () => {
-  it('K1: returns and rejects the same values as the functions of batch-header.ts', () => {
-    fc.assert(
+  it('K1: returns and rejects the same values as the functions of batch-header.ts', async () => {
+    await fc.assert(
       fc.property(headerBytes, fc.nat(9), fc.nat(9), (batch, before, at) => {
         const whole = new Uint8Array(before + at + batch.length);
         whole.set(batch, before + at);

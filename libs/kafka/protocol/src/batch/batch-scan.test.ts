@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchStateAt, batchesIn, scanBatches } from './batch-scan.ts';
 import { MAGIC_OFFSET } from './batch-header.ts';
@@ -19,8 +19,8 @@ function positions(bytes: Uint8Array, verifyCrc = false): { at: number[]; end: n
 }
 
 describe('scanBatches', () => {
-  it('K8: stops after the last complete batch, wherever the bytes are truncated', () => {
-    fc.assert(
+  it('K8: stops after the last complete batch, wherever the bytes are truncated', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 300 }), { minLength: 1, maxLength: 5 }), fc.nat(), (sizes, place) => {
         const all = batches(sizes);
         const bytes = Buffer.concat(all);

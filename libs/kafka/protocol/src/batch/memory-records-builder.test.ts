@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Compression } from '../compression/codec.ts';
 import { hex, toHex } from '../testing/hex.ts';
@@ -47,9 +47,9 @@ describe('MemoryRecordsBuilder', () => {
     );
   });
 
-  it('K14: preserves all records, compressed or not', () => {
+  it('K14: preserves all records, compressed or not', async () => {
     const codec = fc.constantFrom(...Object.values(Compression));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record, { minLength: 1, maxLength: 20 }), codec, (records, compression) => {
         const writer = new MemoryRecordsBuilder({ initialBytes: 61 });
         for (const { timestamp, key, value, headers } of records) writer.append(timestamp, key, value, headers);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Compression, compress } from '../compression/codec.ts';
 import { hex } from '../testing/hex.ts';
@@ -99,11 +99,11 @@ describe('RecordCursor', () => {
     expect(protocolErrorCodeOf(() => new RecordCursor(bomb, 0, 1_000_000))).toBe('DECOMPRESSED_TOO_LARGE');
   });
 
-  it('F42: throws only ProtocolError, whatever the bytes', () => {
+  it('F42: throws only ProtocolError, whatever the bytes', async () => {
     const writer = new MemoryRecordsBuilder();
     for (let i = 0; i < 5; i++) writer.append(i * 1e10, `k${i}`, 'value', [{ key: 'h', value: null }]);
     const valid = writer.build();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 5 }), (changes) => {
         const damaged = Buffer.from(valid);
         for (const [at, byte] of changes) {

@@ -1,5 +1,5 @@
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compressSync as rawSnappy } from 'snappy';
 import { compressFrameSync } from 'lz4-napi';
 import { describe, expect, it } from 'vitest';
@@ -23,8 +23,8 @@ const repetitive = Buffer.from('seat A-1 is held by someone; '.repeat(20_000));
 describe.each(NAMES)('K14: %s', (name) => {
   const codec = Compression[name];
 
-  it('restores the original bytes', () => {
-    fc.assert(
+  it('restores the original bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 3000, size: 'max' }), (bytes) => {
         expect(toHex(decompress(codec, compress(codec, bytes), MEGABYTE))).toBe(toHex(bytes));
       }),
@@ -59,9 +59,9 @@ describe.each(NAMES)('K14: %s', (name) => {
     }
   });
 
-  it('F44: rejects corrupt bytes with ProtocolError and never exceeds the limit', () => {
+  it('F44: rejects corrupt bytes with ProtocolError and never exceeds the limit', async () => {
     const shrunk = compress(codec, repetitive.subarray(0, 4000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 }), (changes) => {
         const damaged = Buffer.from(shrunk);
         for (const [at, byte] of changes) damaged[at % damaged.length] = byte;

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnyApi } from '../api.ts';
 import { ByteReader } from '../byte-reader.ts';
@@ -39,9 +39,9 @@ const hasUnreadable = (error: unknown): boolean => error instanceof ProtocolErro
 
 describe.each(Object.values(apis) as AnyApi[])('$name', (api) => {
   describe.each(messagesOf(api))('$name', (message) => {
-    it('is decoded as it was encoded, in every version', () => {
+    it('is decoded as it was encoded, in every version', async () => {
       for (const version of versionsOf(api)) {
-        fc.assert(
+        await fc.assert(
           fc.property(messageArbitrary(message.fields, version), (body) => {
             const bytes = encode(message, version, body);
             // Bytes outside the range must have no effect.
@@ -56,9 +56,9 @@ describe.each(Object.values(apis) as AnyApi[])('$name', (api) => {
       }
     });
 
-    it('F42: truncated bytes are rejected, and only ProtocolError is thrown', () => {
+    it('F42: truncated bytes are rejected, and only ProtocolError is thrown', async () => {
       for (const version of versionsOf(api)) {
-        fc.assert(
+        await fc.assert(
           fc.property(messageArbitrary(message.fields, version), fc.nat(), (body, cut) => {
             const bytes = encode(message, version, body);
             if (bytes.length === 0) return;
@@ -70,12 +70,12 @@ describe.each(Object.values(apis) as AnyApi[])('$name', (api) => {
       }
     });
 
-    it('F42: corrupt bytes decode to a message of proportional size, or throw ProtocolError', () => {
+    it('F42: corrupt bytes decode to a message of proportional size, or throw ProtocolError', async () => {
       const damage = fc.array(fc.tuple(fc.nat(), fc.constantFrom(0x00, 0x7f, 0x80, 0xff, 0x01)), {
         maxLength: 6,
       });
       for (const version of versionsOf(api)) {
-        fc.assert(
+        await fc.assert(
           fc.property(messageArbitrary(message.fields, version), damage, (body, changes) => {
             const bytes = Buffer.from(encode(message, version, body));
             for (const [at, byte] of changes) if (bytes.length > 0) bytes[at % bytes.length] = byte;

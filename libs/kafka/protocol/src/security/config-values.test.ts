@@ -21,7 +21,7 @@ it.each([
 it('restores a key in the traditional encrypted format', () => {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const text = privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' });
-  const { pem } = normalizePem(withoutBreaks(text.toString())) as { pem: string };
+  const { pem } = normalizePem(withoutBreaks(text)) as { pem: string };
   expect(createPrivateKey({ key: pem, passphrase: 'secret' }).equals(privateKey)).toBe(true);
 });
 

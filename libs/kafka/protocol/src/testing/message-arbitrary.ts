@@ -1,5 +1,5 @@
 /** Generates messages from their declarations: any value that one version of a message can have. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Field, Fields, ScalarName } from '../schema/field.ts';
 import { includesVersion, parseVersions } from '../schema/version-range.ts';
 import { uuidFromBytes } from '../uuid.ts';

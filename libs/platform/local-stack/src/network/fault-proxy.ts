@@ -94,7 +94,7 @@ class ProxiedConnection {
       () => this.#linkState('requests'),
     );
     const heads = new FrameHeadReader(REQUEST_HEAD_BYTES, (head, end) => this.#onRequest(parseRequestHead(head), end));
-    client.on('data', (bytes) => {
+    client.on('data', (bytes: Buffer) => {
       heads.push(bytes);
       if (this.#corruptAt >= 0) this.#corrupt(bytes);
       this.#requests.push(bytes);
@@ -148,7 +148,7 @@ class ProxiedConnection {
       this.#node = node;
       this.#requests.forward();
     });
-    node.on('data', (bytes) => {
+    node.on('data', (bytes: Buffer) => {
       heads.push(bytes);
       responses.push(bytes);
     });

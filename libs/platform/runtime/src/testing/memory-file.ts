@@ -100,7 +100,7 @@ function applyPartially(disk: Uint8Array<ArrayBuffer>, position: number, bytes: 
   if (outcome === 1) return overlay(disk, position, bytes);
   if (outcome === 2) return overlay(disk, position, bytes.subarray(0, random.below(bytes.length + 1)));
   let result = disk;
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = Math.min(bytes.length, start + SECTOR_BYTES - ((position + start) % SECTOR_BYTES));
     if (random.oneIn(2)) result = overlay(result, position + start, bytes.subarray(start, end));
     start = end;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeText } from './decode-text.ts';
 import { InputError } from './input-error.ts';
@@ -6,12 +6,12 @@ import { parseJson } from './json.ts';
 import { terminalLines, terminalText } from './terminal-text.ts';
 
 describe('decodeText', () => {
-  it.each(['', '\ufeff'])('reads any lines with any line ending, after %j', (mark) => {
+  it.each(['', '\ufeff'])('reads any lines with any line ending, after %j', async (mark) => {
     const line = fc
       .string({ unit: fc.constantFrom(...'a= üß€김一\ufffd'.split(''), '😀'), maxLength: 4 })
       .map((end) => `some.key.${end}`);
     const ending = fc.constantFrom('\n', '\r\n', '\r', '\r\r\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), ending, (lines, end) => {
         expect(decodeText(Buffer.from(mark + lines.join(end)), 'f')).toBe(lines.join('\n'));
       }),
@@ -30,13 +30,13 @@ describe('decodeText', () => {
 });
 
 describe('a JSON file', () => {
-  it('gives a result or a named error for any bytes', () => {
+  it('gives a result or a named error for any bytes', async () => {
     const syntax = fc.string({ unit: fc.constantFrom(...'a.:\\u0 \t\r\n"[{,\x1b\xa0'.split('')) });
     const files = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       syntax.map((text) => Buffer.from(text)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(files, (bytes) => {
         try {
           parseJson(decodeText(bytes, 'some.file'), 'some.file');

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseAddresses, parseBaseUrl, parseUrl } from './addresses.ts';
 import { InputError } from './input-error.ts';
@@ -81,13 +81,13 @@ describe.each(Object.entries(PARSERS))('the parser of a %s', (_, [parse, values,
     for (const [text, message] of Object.entries(errors)) expect(() => parse(text)).toThrow(message);
   });
 
-  it('gives a result or a named error for any text', () => {
+  it('gives a result or a named error for any text', async () => {
     const pieces = [...Object.keys({ ...values, ...errors }), ...'0019.,-:e_ /@#"\x1b'.split('')];
     const texts = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.string({ unit: fc.constantFrom(...pieces), maxLength: 4 }),
     );
-    fc.assert(fc.property(texts, expectResultOrNamedError), MANY_RUNS);
+    await fc.assert(fc.property(texts, expectResultOrNamedError), MANY_RUNS);
   });
 
   // Quadratic work on a million characters would take hours.
@@ -99,17 +99,17 @@ describe.each(Object.entries(PARSERS))('the parser of a %s', (_, [parse, values,
   });
 });
 
-it('reads every 64-bit integer exactly', () => {
+it('reads every 64-bit integer exactly', async () => {
   const longs = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n);
-  fc.assert(
+  await fc.assert(
     fc.property(longs, (long) => parseLong(String(long)) === long),
     MANY_RUNS,
   );
 });
 
-it('never reads a number with separators of thousands as another number', () => {
+it('never reads a number with separators of thousands as another number', async () => {
   const locales = fc.constantFrom('en-US', 'de-DE', 'de-CH', 'fr-FR', 'en-IN');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.nat(), fc.nat(999_999)), locales, (number, locale) => {
       try {
         return parseNumber(number.toLocaleString(locale)) === number;

@@ -51,7 +51,7 @@ export async function waitUntilIdle(
       () => 0,
     );
   // After a restore, each payment is looked up within the provider's rate limit. That may take any time while it advances.
-  for (let previous = Infinity; ; ) {
+  for (let previous = Infinity; ;) {
     if (await until('the system is idle', isIdle, { timeoutMs, intervalMs: POLL_INTERVAL_MS }).catch(() => false))
       return true;
     const remaining = await countReplayed();

@@ -40,7 +40,7 @@ export class DatabaseBatches {
 
   /** Calls `work` for consecutive parts of `items`. */
   async forEach<T>(items: readonly T[], work: (part: readonly T[]) => Promise<unknown>): Promise<void> {
-    for (let from = 0; from < items.length; ) {
+    for (let from = 0; from < items.length;) {
       from += await this.run(async (limit) => {
         const part = items.slice(from, from + limit);
         await work(part);

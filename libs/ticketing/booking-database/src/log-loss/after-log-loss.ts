@@ -113,7 +113,7 @@ export async function requestMissingMails(
         WHERE order_id = o.id AND reason IS NOT NULL
       )) AS ended
     FROM orders AS o WHERE id > ${after} AND payment_reference IS NOT NULL ORDER BY id LIMIT ${ROWS_PER_PAGE}`;
-  for (let after: string | undefined = FIRST_ID; after !== undefined; ) {
+  for (let after: string | undefined = FIRST_ID; after !== undefined;) {
     const rows: readonly MailRow[] = (await readPage(after).execute(database)).rows;
     const pending = await findPending(rows.flatMap(({ orderId, hasAddress }) => (hasAddress === null ? orderId : [])));
     const reachable = rows.filter(({ orderId, hasAddress }) => hasAddress ?? pending.has(orderId));
@@ -166,7 +166,7 @@ export async function* readReservationHistory(
            THEN (extract(epoch FROM ended_at) * 1000)::bigint END AS "cancelledAt"
     FROM reservations AS r WHERE id > ${after} AND recorded_at <= ${recordedUntil}
     ORDER BY id LIMIT ${ROWS_PER_PAGE}`;
-  for (let after: string | undefined = FIRST_ID; after !== undefined; ) {
+  for (let after: string | undefined = FIRST_ID; after !== undefined;) {
     const rows: readonly ReservationHistory[] = (await readPage(after).execute(database)).rows;
     if (rows.length > 0) yield rows;
     after = rows.at(-1)?.reservationId;

@@ -32,7 +32,7 @@ export const orderTotal = sql`CASE WHEN ${isIssued} THEN 0 ELSE
 export async function wakeUnsettledPayments(database: BookingDatabase, signal: AbortSignal): Promise<number> {
   const sweep = new Sweep(ORDERS_PER_PAGE);
   let count = 0;
-  for (let after: string | undefined = FIRST_ID; after !== undefined && !signal.aborted; ) {
+  for (let after: string | undefined = FIRST_ID; after !== undefined && !signal.aborted;) {
     const orderIds = await readOrderIds(database, sql`id > ${after} ORDER BY id LIMIT ${ORDERS_PER_PAGE}`);
     count += await wakeUnsettled(database, orderIds, sweep);
     after = orderIds.at(-1);

@@ -43,11 +43,7 @@ export type RejectionReason = (typeof rejectionReasons)[number];
 
 /** Why an order is cancelled without a request of its buyer. */
 export type ShopCancellationReason =
-  | 'OPERATOR'
-  | 'EVENT_CANCELLED'
-  | 'PAYMENT_FAILED'
-  | 'REFUNDED_AT_PROVIDER'
-  | 'DISPUTE_LOST';
+  'OPERATOR' | 'EVENT_CANCELLED' | 'PAYMENT_FAILED' | 'REFUNDED_AT_PROVIDER' | 'DISPUTE_LOST';
 
 /** `RETURNED`: the buyer has returned this seat, and not the whole order. */
 export type CancellationReason = 'BUYER' | 'RETURNED' | 'ORDER_REJECTED' | 'ORDER_CANCELLED' | ShopCancellationReason;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SaleModel, type SaleStep } from '../testing/sale-model.ts';
 import { isLive } from './reservation-state.ts';
@@ -46,8 +46,8 @@ function violationsOnceDrained(sale: SaleModel): string[] {
 }
 
 describe('any interleaving of buyers, retries, expired locks, crashes and cancellations', () => {
-  it('T3, F61, F63, F65: a seat has at most one live reservation, an accepted order one outcome, and an ended reservation one refund', () => {
-    fc.assert(
+  it('T3, F61, F63, F65: a seat has at most one live reservation, an accepted order one outcome, and an ended reservation one refund', async () => {
+    await fc.assert(
       fc.property(sales, fc.boolean(), (taken, lockEnabled) => {
         const sale = new SaleModel({ lockEnabled });
         for (const step of taken) {
@@ -61,8 +61,8 @@ describe('any interleaving of buyers, retries, expired locks, crashes and cancel
     );
   });
 
-  it('outcomes are final, except that CONFIRMED can change to CANCELLED', () => {
-    fc.assert(
+  it('outcomes are final, except that CONFIRMED can change to CANCELLED', async () => {
+    await fc.assert(
       fc.property(sales, (taken) => {
         const sale = new SaleModel({ lockEnabled: true });
         let before = sale.orderStatuses();
@@ -85,8 +85,8 @@ describe('any interleaving of buyers, retries, expired locks, crashes and cancel
     );
   });
 
-  it('F65: applying the whole log again changes nothing', () => {
-    fc.assert(
+  it('F65: applying the whole log again changes nothing', async () => {
+    await fc.assert(
       fc.property(sales, (taken) => {
         const sale = new SaleModel({ lockEnabled: true });
         for (const step of taken) sale.take(step);

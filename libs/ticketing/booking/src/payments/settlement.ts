@@ -84,8 +84,7 @@ export interface PaidOrder {
 }
 
 export type SettlementStep =
-  | { readonly type: 'capture' | 'cancel' }
-  | { readonly type: 'refund'; readonly refund: PaymentRefund };
+  { readonly type: 'capture' | 'cancel' } | { readonly type: 'refund'; readonly refund: PaymentRefund };
 
 /** The part of the provider's view that can change our record. */
 export interface ProviderState {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { partitionKey } from '../records/partition-key.ts';
 import { eventIdOf, formatSeatId, seatIdSchema, seatLabelOf, sectionOf } from './seat-id.ts';
@@ -11,8 +11,8 @@ const places = fc.record({
 });
 
 describe('seat ids', () => {
-  it('survive formatting and parsing', () => {
-    fc.assert(
+  it('survive formatting and parsing', async () => {
+    await fc.assert(
       fc.property(places, (place) => {
         const seatId = formatSeatId(place);
         expect(eventIdOf(seatId)).toBe(place.eventId);

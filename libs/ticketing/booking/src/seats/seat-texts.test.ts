@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { eventIdOf } from './seat-id.ts';
 import { SeatTexts } from './seat-texts.ts';
 
-it('behaves like a map', () => {
+it('behaves like a map', async () => {
   const seatId = fc
     .tuple(fc.constantFrom('gala:A-1-', 'gala:A-11-', 'club:A-1-'), fc.integer({ min: 1, max: 21 }))
     .map((parts) => parts.join(''));
   const changes = fc.array(fc.tuple(seatId, fc.constantFrom('', '1', '2 b')), { maxLength: 100, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (all) => {
       const texts = new SeatTexts();
       for (const [id, text] of all) texts.set(id, text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reservationCreatedEvents } from '../orders/order-request.ts';
 import type { RefundRequested, ReservationEvent } from '../records/reservation-events.ts';
@@ -56,10 +56,10 @@ describe('seats that are sold according to the topics', () => {
     expect(soldSeats.seatsOf('gala')).toEqual([]);
   });
 
-  it('T5: equal those in the database, in whichever order the topics are read', () => {
+  it('T5: equal those in the database, in whichever order the topics are read', async () => {
     const sales = fc.array(steps, { minLength: 20, maxLength: 80, size: 'max' });
     const choices = fc.array(fc.nat(11), { minLength: 1, maxLength: 50 });
-    fc.assert(
+    await fc.assert(
       fc.property(sales, fc.boolean(), choices, (taken, lockEnabled, choices) => {
         const sale = new SaleModel({ lockEnabled });
         for (const step of taken) sale.take(step);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { signSession, verifySession } from './session.ts';
 import { createSignature } from './signature.ts';
@@ -7,8 +7,8 @@ const SECRET = 'a secret of thirty-two characters';
 const sessionIds = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((id) => Buffer.from(id).toString('base64url'));
 
 describe('sessions', () => {
-  it('are valid only with the secret that signed them', () => {
-    fc.assert(
+  it('are valid only with the secret that signed them', async () => {
+    await fc.assert(
       fc.property(sessionIds, (sessionId) => {
         const session = signSession(sessionId, SECRET);
         expect(verifySession(session, SECRET)).toBe(sessionId);
@@ -17,8 +17,8 @@ describe('sessions', () => {
     );
   });
 
-  it('cannot be changed to those of another buyer', () => {
-    fc.assert(
+  it('cannot be changed to those of another buyer', async () => {
+    await fc.assert(
       fc.property(sessionIds, sessionIds, (own, other) => {
         fc.pre(own !== other);
         const [, signature] = signSession(own, SECRET).split('.');
@@ -33,8 +33,8 @@ describe('sessions', () => {
     expect(verifySession(session, SECRET.toUpperCase())).toBeNull();
   });
 
-  it('are rejected if they are malformed, even with a valid signature', () => {
-    fc.assert(fc.property(fc.string(), (text) => verifySession(text, SECRET) === null));
+  it('are rejected if they are malformed, even with a valid signature', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => verifySession(text, SECRET) === null));
     for (const id of ['', 'short', 'a|b'.padEnd(22, 'x')]) {
       expect(verifySession(`${id}.${createSignature(`session.${id}`, SECRET)}`, SECRET)).toBeNull();
     }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_SEATS_PER_ORDER } from '../limits.ts';
 import { orderIdOf } from '../orders/identifiers.ts';
@@ -68,11 +68,11 @@ describe('status tokens', () => {
     expect(verifyStatusToken(token, SECRET.toUpperCase())).toBeNull();
   });
 
-  it('are rejected if a single character has changed', () => {
+  it('are rejected if a single character has changed', async () => {
     const token = signStatusToken(orderOf(1, 5), SECRET);
     // Without the last character, because some of its bits have no meaning in base64url.
     const positions = fc.integer({ min: 0, max: token.length - 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(positions, fc.constantFrom('A', 'a', '0', '-', '_', '.'), (position, letter) => {
         const changed = token.slice(0, position) + letter + token.slice(position + 1);
         fc.pre(changed !== token);
@@ -81,8 +81,8 @@ describe('status tokens', () => {
     );
   });
 
-  it('are rejected if they are malformed', () => {
-    fc.assert(fc.property(fc.string(), (text) => verifyStatusToken(text, SECRET) === null));
+  it('are rejected if they are malformed', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => verifyStatusToken(text, SECRET) === null));
     expect(verifyStatusToken(`${signStatusToken(orderOf(1, 5), SECRET)}.A`, SECRET)).toBeNull();
     expect(verifyStatusToken('1.'.padEnd(MAX_TOKEN_LENGTH + 1, 'A'), SECRET)).toBeNull();
   });

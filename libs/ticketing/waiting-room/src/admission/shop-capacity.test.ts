@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { divideTurns, sumOf } from './shares.ts';
 import { type SaleOptions, VirtualSale } from '../testing/virtual-sale.ts';
@@ -10,8 +10,8 @@ const uneven = (dates: number) => Array.from({ length: dates }, (_, date) => 1 /
 const ratesOf = ({ halls }: VirtualSale) => halls.map(({ queue }) => queue.admittedPerSecond(60_000, 20_000));
 const about = (...rates: number[]) => rates.map((rate) => expect.toSatisfy((own) => Math.abs(own / rate - 1) < 0.15));
 
-it('Q14: leaves no turn unused, and gives a queue that wants more at most one turn less than any other', () => {
-  fc.assert(
+it('Q14: leaves no turn unused, and gives a queue that wants more at most one turn less than any other', async () => {
+  await fc.assert(
     fc.property(fc.nat(300), fc.array(fc.nat(60)), (total, demands) => {
       const turns = divideTurns(total, demands);
       expect(sumOf(turns, Number)).toBe(Math.min(total, sumOf(demands, Number)));

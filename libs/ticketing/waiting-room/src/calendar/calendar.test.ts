@@ -40,7 +40,7 @@ class Season {
   }
 
   run(weeks: number): void {
-    for (const end = this.now + weeks * 7 * DAY; this.now < end; ) {
+    for (const end = this.now + weeks * 7 * DAY; this.now < end;) {
       for (let action = 0; action < 8; action += 1) {
         for (const event of this.events) event.act();
         if (this.random.uint32() % 8 === 0) this.pause(this.pick(true, false, false));
@@ -83,7 +83,7 @@ class Season {
   }
 
   pass(ms: number): void {
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.now = Math.min(end, this.now + (this.events.some(({ isBusy }) => isBusy) ? TICK : HOUR));
       for (const event of this.events) event.beginTick();
       this.append(...this.pick([0, 1], [1, 0]).flatMap((api) => this.propose(api)));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Assignment } from './assignor.ts';
 import { rangeAssignor } from './range.ts';
@@ -18,8 +18,8 @@ describe.each([
   ['uniform', uniformAssignor],
   ['range', rangeAssignor],
 ])('M7: the %s assignor', (_, assign) => {
-  it('assigns each partition to one subscriber, and changes nothing in a second run', () => {
-    fc.assert(
+  it('assigns each partition to one subscriber, and changes nothing in a second run', async () => {
+    await fc.assert(
       fc.property(anyTopics, anySubscriptions, anySubscriptions, (topics, earlier, subscriptions) => {
         const result = assign(membersOf(subscriptions, assign(membersOf(earlier), topics)), topics);
         const expected = topics
@@ -36,8 +36,8 @@ describe.each([
     );
   });
 
-  it('moves partitions only to a joining member', () => {
-    fc.assert(
+  it('moves partitions only to a joining member', async () => {
+    await fc.assert(
       fc.property(anyTopics, fc.array(fc.constant(ALL), { minLength: 1, maxLength: 8 }), (topics, subscriptions) => {
         const before = assign(membersOf(subscriptions), topics);
         const after = assign(membersOf([...subscriptions, ALL], before), topics).map(names);

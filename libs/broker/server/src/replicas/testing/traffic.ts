@@ -170,7 +170,7 @@ export class Traffic {
 
 function valuesByOffset(replica: ReadablePartition): ReadonlyMap<number, string> {
   const values = new Map<number, string>();
-  for (let from = replica.logStartOffset; from < replica.logEndOffset; ) {
+  for (let from = replica.logStartOffset; from < replica.logEndOffset;) {
     const read = replica.read(from, { maxBytes: 100_000, bound: 'log-end' });
     for (const batch of batchesIn(Buffer.concat(read.records))) {
       for (const { offset, value } of decodeRecords(batch)) if (offset >= from) values.set(offset, textOf(value));

@@ -1,5 +1,5 @@
 // @module-tag long
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { GroupAssignment, Assignor, AssignorMember } from './assignor.ts';
 import { cooperativeStickyAssignor } from './cooperative-sticky.ts';
@@ -95,9 +95,9 @@ function settle(
 }
 
 describe.each([rangeAssignor, roundRobinAssignor] as readonly Assignor[])('$name', (assignor) => {
-  it('K13: assigns each partition to exactly one subscribed member', () => {
+  it('K13: assigns each partition to exactly one subscribed member', async () => {
     expect.hasAssertions();
-    fc.assert(
+    await fc.assert(
       fc.property(groups, ({ members, counts }) => {
         expectComplete(assignor.assign(members, counts), members, counts);
       }),
@@ -174,8 +174,8 @@ describe('roundrobin', () => {
 });
 
 describe('cooperative-sticky', () => {
-  it('K13: converges to one owner per partition, and to balanced counts if all members subscribe to all topics', () => {
-    fc.assert(
+  it('K13: converges to one owner per partition, and to balanced counts if all members subscribe to all topics', async () => {
+    await fc.assert(
       fc.property(groups, fc.boolean(), ({ members, counts }, alike) => {
         const all = alike ? members.map((one) => ({ ...one, topics: [...counts.keys()] })) : members;
         const { assignment } = settle(all, counts);
@@ -187,8 +187,8 @@ describe('cooperative-sticky', () => {
     );
   });
 
-  it('leaves no member a partition that one with two fewer could take, also after the first member owned all', () => {
-    fc.assert(
+  it('leaves no member a partition that one with two fewer could take, also after the first member owned all', async () => {
+    await fc.assert(
       fc.property(groups, ({ members, counts }) => {
         const before = settle(members.slice(0, 1), counts).assignment;
         const { assignment } = settle(withOwnedPartitions(members, before, 1), counts);
@@ -218,8 +218,8 @@ describe('cooperative-sticky', () => {
     expect(assign(member('a', ['t']), claiming('b', 'u'))).toEqual({ a: ['t0'], b: [] });
   });
 
-  it('moves nothing if nothing has changed', () => {
-    fc.assert(
+  it('moves nothing if nothing has changed', async () => {
+    await fc.assert(
       fc.property(groups, ({ members, counts }) => {
         const { assignment } = settle(members, counts);
         const again = cooperativeStickyAssignor.assign(withOwnedPartitions(members, assignment, 7), counts);

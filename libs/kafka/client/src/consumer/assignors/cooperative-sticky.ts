@@ -96,7 +96,7 @@ function assignAll(
 function balance(shares: readonly MemberShare[]): void {
   // Members that cannot give a partition. They are remembered, because a search takes long if they have many topics.
   const stuck = new Set<MemberShare>();
-  for (let hasMoved = true; hasMoved; ) {
+  for (let hasMoved = true; hasMoved;) {
     const ascending = shares.toSorted((a, b) => a.partitions.size - b.partitions.size);
     const descending = shares.toSorted((a, b) => b.partitions.size - a.partitions.size);
     hasMoved = descending.some((from) => {

@@ -5,7 +5,7 @@ import {
   setBaseOffset,
   setPartitionLeaderEpoch,
 } from '@seatlog/kafka-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FetchedRecord } from './consumed-record.ts';
 import { extentOf, FetchedBlock, type AbortedTransaction } from './fetched-block.ts';
@@ -165,12 +165,12 @@ describe('fetched block', () => {
     expect(readAll(block(parts, 0, { aborted }))).toEqual(['0:7-aborted', '1:8-committed', '2:plain', '4:7-again']);
   });
 
-  it('returns every record from the fetch offset, once and in order', () => {
+  it('returns every record from the fetch offset, once and in order', async () => {
     const shapes = fc.array(fc.record({ count: fc.integer({ min: 1, max: 9 }), gap: fc.nat(3), zip: fc.boolean() }), {
       minLength: 1,
       maxLength: 8,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(shapes, fc.nat(60), fc.integer({ min: 1, max: 12 }), (list, start, limit) => {
         let offset = 0;
         const expected: number[] = [];
@@ -183,7 +183,7 @@ describe('fetched block', () => {
           return batch({ baseOffset, values, compression: zip ? Compression.lz4 : 0 });
         });
         const seen: number[] = [];
-        for (let next = start; next < offset; ) {
+        for (let next = start; next < offset;) {
           const fetched = block(parts, next);
           seen.push(...readAll(fetched, limit).map((line) => Number(line.split(':')[1])));
           expect(fetched.nextOffset).toBeGreaterThan(next);

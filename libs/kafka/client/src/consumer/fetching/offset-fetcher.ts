@@ -64,7 +64,7 @@ export class OffsetFetcher {
 
   async #run(): Promise<void> {
     const { settings } = this.#cluster;
-    for (let failures = 0; !this.#isClosed && this.#pending().length > 0; ) {
+    for (let failures = 0; !this.#isClosed && this.#pending().length > 0;) {
       try {
         await this.#updatePositions();
         failures = 0;
