@@ -9,8 +9,6 @@ updates:
       compatible: { update-types: [minor, patch] }
     ignore:
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
-      # Newer builds are slower: see libs/kafka/protocol/src/crc32c-native.ts.
-      - { dependency-name: '@node-rs/crc32' }
       - { dependency-name: embedded-postgres, update-types: ['version-update:semver-major'] }
   - package-ecosystem: github-actions
     directory: /
