@@ -224,16 +224,18 @@ it('T21: a change at the provider that the database refuses holds up no other', 
 it('searches the provider once an hour while nothing is sold, and at the interval again after a payment', async () => {
   const [realNow, sweep] = [performance.now.bind(performance), vi.fn(async () => {})];
   const rounds = vi.spyOn(payments, 'wakeUnsettledCurrentPayments');
-  const afterRounds = async () => {
+  const expectSweeps = async (count: number) => {
+    // The searches have loops of their own, which can be several rounds behind.
+    await until(async () => sweep.mock.calls.length >= count);
     rounds.mockClear();
     await until(async () => rounds.mock.calls.length > 3);
-    return sweep.mock.calls.length;
+    expect(sweep).toHaveBeenCalledTimes(count);
   };
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + 3_600_000);
   reconcile({ sweep }, { ...configuration, PAYMENT_RECONCILE_INTERVAL_MS: 1 });
-  expect(await afterRounds()).toBe(2);
+  await expectSweeps(2);
   clock.mockImplementation(() => realNow() + 7_200_000);
-  expect(await afterRounds()).toBe(4);
+  await expectSweeps(4);
   await buy();
   await until(async () => sweep.mock.calls.length > 8);
 });
