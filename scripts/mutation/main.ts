@@ -75,7 +75,8 @@ async function testMutants(stryker: string, { targets, tests, count, seed }: Sam
   const options = {
     testRunner: 'vitest',
     plugins: ['@stryker-mutator/vitest-runner', path.join(import.meta.dirname, 'stryker-plugins.ts')],
-    vitest: { configFile: path.join(import.meta.dirname, 'vitest.config.ts') },
+    // The configuration changes into the repository that contains it, so it must be that of the copy.
+    vitest: { configFile: path.join(copy, 'scripts', 'mutation', 'vitest.config.ts') },
     mutate: [...targets, '!**/*.test.ts', '!**/{testing,dist,node_modules}/**'],
     checkers: ['sample'],
     ignorers: ['log-calls'],
