@@ -74,7 +74,6 @@ export function publicManifest(workspace: Workspace): object {
     description,
     license,
     type: 'module',
-    // These releases can `require` ES modules.
     engines: { node: '>=26' },
     // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node`.
     main: `${main?.code}.cjs`,
