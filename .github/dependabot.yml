@@ -10,7 +10,7 @@ updates:
     ignore:
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
       - { dependency-name: embedded-postgres, update-types: ['version-update:semver-major'] }
-      # This server gives each column the option `pg_attver`, so its dumps do not restore on 18.6.
+      # This release gives each column the option `pg_attver`, so older servers refuse its dumps.
       - { dependency-name: embedded-postgres, versions: ['18.7.0-beta.19'] }
   - package-ecosystem: github-actions
     directory: /
