@@ -11,7 +11,7 @@ export async function bundle(workspace: Workspace, folder: string): Promise<void
     platform: 'node',
     // Rolldown provides the helpers for `using` from @oxc-project/runtime.
     external: (specifier) => /^(?!@oxc-project\/)[@a-z]/.test(specifier) && !isPrivate(specifier),
-    // Bundlers and Jest read these files too, and not all of them can parse `using`.
+    // Users' bundlers read these files too, and older ones cannot parse `using`.
     transform: { target: 'es2024' },
     treeshake: { moduleSideEffects: false },
   });
