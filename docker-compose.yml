@@ -32,7 +32,7 @@ x-health: &health
 # Run `docker compose build` before you first start any other service alone.
 x-ticketing: &ticketing
   <<: *process
-  image: seatlog-ticketing:0.14.0
+  image: seatlog-ticketing:0.15.0
   pull_policy: never
   # A service limits its shutdown to 10 s.
   stop_grace_period: 15s
@@ -46,7 +46,7 @@ x-ticketing: &ticketing
 # There are no `ulimits`, because a container does not start if it asks for more open files than the engine may have.
 x-broker: &broker
   <<: *process
-  image: seatlog-broker:0.14.0
+  image: seatlog-broker:0.15.0
   pull_policy: never
   # The stagehand lets the control room pause and kill the program after it. A public shop runs that program alone.
   command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, --no-memory-reducer, apps/broker/src/main.ts]
@@ -325,7 +325,7 @@ services:
     <<: *ticketing
     # All replication passes through this container, and it also runs the buyers of a spike.
     cpu_shares: 3072
-    image: seatlog-tools:0.14.0
+    image: seatlog-tools:0.15.0
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
     command: [node, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/demo/src/compose/main.ts]
     environment:
@@ -353,7 +353,7 @@ services:
     # The fans of a load test run here. With the usual share, they would stall, and then all order at once.
     cpu_shares: 12288
     profiles: [tools]
-    image: seatlog-tools:0.14.0
+    image: seatlog-tools:0.15.0
     pull_policy: never
     restart: 'no'
     # The entry point changes to the owner of this folder.

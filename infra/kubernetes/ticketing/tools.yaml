@@ -75,7 +75,7 @@ spec:
                     matchLabels: { app.kubernetes.io/component: backups }
           containers:
             - name: app
-              image: seatlog-tools:0.14.0
+              image: seatlog-tools:0.15.0
               # It deletes its own backups after two weeks, but only if it has just written a new one.
               command:
                 - bash
