@@ -1223,10 +1223,6 @@ channels:
                 coreSpeed:
                   type: number
                   exclusiveMinimum: 0
-                utilization:
-                  type: number
-                machineUtilization:
-                  type: number
                 setPace:
                   type: number
                   exclusiveMinimum: 0

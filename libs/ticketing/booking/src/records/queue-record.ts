@@ -36,9 +36,6 @@ const apiLoadSchema = z.object({
   coreShare: z.number().positive(),
   /** The speed of that core in the warm-up of the process, up to 1 for a fast one. */
   coreSpeed: z.number().positive(),
-  /** Nothing reads these two. The schema of release 0.13.0 requires them, so they are written while it may run. */
-  utilization: z.number().optional(),
-  machineUtilization: z.number().optional(),
   /** The shop's pace from the console or the configuration. Missing for the automatic pace. */
   setPace: z.number().positive().optional(),
   /** Whether requests wait for the process, or its orders are slow. */

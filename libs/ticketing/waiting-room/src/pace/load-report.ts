@@ -41,9 +41,6 @@ export function loadReport(readings: ApiReadings, { paceSetting, seatsPerBuyer }
   const tolerance = paceSetting === null ? 1 : TOLERANCE_WITH_SETTING;
   return {
     ...ofProcess,
-    // A process of release 0.13.0 refuses a report without these two.
-    utilization: 1,
-    machineUtilization: 0,
     setPace: paceSetting ?? undefined,
     isSlow: lineMs > tolerance * SLOW.lineMs || orderMs > tolerance * SLOW.orderMs || turnMs > NOTICEABLE_MS,
     // A known limit of the provider is a pace of its own.

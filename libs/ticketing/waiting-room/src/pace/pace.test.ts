@@ -224,8 +224,6 @@ describe('the reports of the APIs', () => {
   const calm = {
     coreShare: 1,
     coreSpeed: 1,
-    utilization: 1,
-    machineUtilization: 0,
     isSlow: false,
     isProviderSlow: false,
     confirmedPerSecond: null,

@@ -21,8 +21,6 @@ const load = {
   api: 'a',
   coreShare: 1,
   coreSpeed: 0.5,
-  utilization: 1,
-  machineUtilization: 0,
   isSlow: false,
   isProviderSlow: false,
   confirmedPerSecond: null,
