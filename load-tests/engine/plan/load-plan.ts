@@ -56,6 +56,8 @@ export interface Shard {
 }
 
 export interface LoadPlan {
+  /** The study in YAML that repeats this run, with its seed. Stored runs of some releases have none. */
+  readonly file?: string | undefined;
   /** URL of a running shop. Without it, the test starts its own. */
   readonly target?: string | undefined;
   /** With a target, the ids of its events, joined by commas. Otherwise the path of an event file. */
