@@ -31,7 +31,6 @@ const JVM_OPTIONS = [
   '-XX:MaxInlineLevel=15',
   '-XX:-UseDynamicNumberOfCompilerThreads',
 ];
-const START_TIMEOUT_MS = 180_000;
 
 /** Starts the brokers of an installed checkout. */
 export async function startSeatlog(name: string, dataDirectory: string, checkout: string): Promise<Cluster> {
@@ -80,7 +79,6 @@ function kafkaProcess(
     dataDirectory,
     // The caller waits until a topic can be created on all three nodes.
     ready: () => Promise.resolve(),
-    readyWithinMs: START_TIMEOUT_MS,
   });
 }
 

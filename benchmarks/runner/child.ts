@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { StackProcess, until, wipeDataDirectory } from '@seatlog/local-stack';
 import { temporaryFolder } from './temporary-folder.ts';
 
-const START_TIMEOUT_MS = 60_000;
 /** Short, because some benchmarks measure the time of a start. */
 const POLL_MS = 5;
 
@@ -39,7 +38,6 @@ export async function startChild(
     dataDirectory,
     workingDirectory: process.cwd(),
     ready: (_, signal) => until('the child prints its port', findAnnouncement, { signal, intervalMs: POLL_MS }),
-    readyWithinMs: START_TIMEOUT_MS,
   });
   await child.start();
   const announcement = findAnnouncement() ?? {};

@@ -23,7 +23,6 @@ export async function startNginx(
     environment: childEnvironment({}),
     dataDirectory,
     ready: (_, signal) => until('nginx responds', async () => (await fetch(`${localUrl(port)}/events`)).ok, { signal }),
-    readyWithinMs: 60_000,
   });
   await nginx.start();
   return { [Symbol.asyncDispose]: async () => void (await nginx.stop()) };

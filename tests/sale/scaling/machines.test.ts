@@ -96,7 +96,6 @@ async function startNginx(machine: Machine, servers: readonly string[]): Promise
     environment: { PATH: process.env['PATH'] },
     dataDirectory,
     ready: (_, signal) => until('nginx responds', async () => (await fetch(`${url}/events`)).ok, { signal }),
-    readyWithinMs: 60_000,
   });
   await nginx.start();
   resources.defer(async () => void (await nginx.stop()));

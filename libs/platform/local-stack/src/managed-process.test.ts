@@ -6,15 +6,7 @@ import { processStartTime } from './process-identity.ts';
 import { startSleeper } from './testing/sleeper.ts';
 import { folderOfTest } from './testing.ts';
 
-/** Enough for a busy machine to start a program. */
-const START_WITHIN_MS = 60_000;
-
-const program = (
-  dataDirectory: string,
-  script: string,
-  ready: () => Promise<void>,
-  readyWithinMs = START_WITHIN_MS,
-): StackProcess =>
+const program = (dataDirectory: string, script: string, ready: () => Promise<void>): StackProcess =>
   new StackProcess({
     name: 'program',
     command: process.execPath,
@@ -22,7 +14,6 @@ const program = (
     environment: {},
     dataDirectory,
     ready,
-    readyWithinMs,
   });
 
 const never = (): Promise<void> => new Promise(() => undefined);
@@ -105,9 +96,23 @@ describe('ManagedProcess', () => {
     });
   });
 
-  it('stops a child that does not become ready', async () => {
-    const folder = folderOfTest();
-    const child = program(folder, 'setInterval(() => undefined, 1_000)', never, 1_000);
+  it('waits for a child that needs many minutes to become ready', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const child = program(folderOfTest(), 'setInterval(() => undefined, 1_000)', async () => {
+      await vi.advanceTimersByTimeAsync(29 * 60_000);
+    });
+    await child.start();
+    expect(await child.stop()).toEqual({ code: null, signal: 'SIGTERM' });
+  });
+
+  it('stops a child that is not ready after half an hour', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const child = program(folderOfTest(), 'setInterval(() => undefined, 1_000)', () => {
+      vi.advanceTimersByTime(30 * 60_000);
+      return never();
+    });
     await expect(child.start()).rejects.toMatchObject({ code: 'NOT_READY_IN_TIME' });
     expect(child.isRunning).toBe(false);
     expect(processStartTime(child.pid)).toBeUndefined();
@@ -133,7 +138,6 @@ describe('ManagedProcess', () => {
       environment: {},
       dataDirectory: folder,
       ready: never,
-      readyWithinMs: START_WITHIN_MS,
     });
     await expect(child.start()).rejects.toMatchObject({ code: 'PROCESS_ENDED_EARLY' });
   });

@@ -19,9 +19,13 @@ import { keepRotating, logSize, openLogFile, readLogTail } from './log-file.ts';
 import { LocalStackError } from './local-stack-error.ts';
 import { removeProcessRecord, writeProcessRecord } from './process-file.ts';
 
+/** A slow machine can take minutes for a start, so this only ends the wait for a process that hangs. */
+const START_DEADLINE_MS = 30 * 60_000;
 /** Time that a process has to stop before it is killed. Longer than the shutdown deadline of any of our services. */
 const STOP_DEADLINE_MS = 35_000;
 const RESTART_DELAY_MS = 100;
+/** Time that the previous process has to end, while it makes each start fail. */
+const RETRY_START_FOR_MS = 120_000;
 
 export interface ProcessExit {
   readonly code: number | null;
@@ -50,10 +54,11 @@ export interface ProcessSpecification {
    * the start has failed.
    */
   readonly ready: (process: ManagedProcess, signal: AbortSignal) => Promise<unknown>;
-  readonly readyWithinMs: number;
+  /** Default `START_DEADLINE_MS`. A process that ends fails its start at once. */
+  readonly readyWithinMs?: number;
   /**
    * Returns whether the output since the start only means that the previous process has not ended yet. The process is
-   * then started again, within `readyWithinMs`. Default: never.
+   * then started again. Default: never.
    */
   readonly shouldRetryStart?: (output: string) => boolean;
   /** Default `STOP_DEADLINE_MS`. */
@@ -117,8 +122,8 @@ export class StackProcess implements ManagedProcess {
 
   /** Starts the process and waits until it is ready. If that fails, stops it and rejects with the reason. */
   async start(signal?: AbortSignal): Promise<this> {
-    const { readyWithinMs, shouldRetryStart = () => false } = this.#specification;
-    const end = performance.now() + readyWithinMs;
+    const { shouldRetryStart = () => false } = this.#specification;
+    const end = performance.now() + RETRY_START_FOR_MS;
     for (;;) {
       const from = logSize(this.logFile);
       await this.#spawn();
@@ -215,9 +220,9 @@ export class StackProcess implements ManagedProcess {
 
   /** `from` is the position in the log at which this start began. */
   async #waitUntilReady(signal: AbortSignal | undefined, from: number): Promise<void> {
-    const { ready, readyWithinMs } = this.#specification;
+    const { ready, readyWithinMs = START_DEADLINE_MS } = this.#specification;
     const finished = new AbortController();
-    const timer = setTimeout(() => finished.abort(this.#notReadyInTime()), readyWithinMs);
+    const timer = setTimeout(() => finished.abort(this.#notReadyInTime(readyWithinMs)), readyWithinMs);
     const aborted = AbortSignal.any([finished.signal, ...(signal === undefined ? [] : [signal])]);
     const exited = this.exited.then((exit) => Promise.reject(this.#endedEarly(exit, from)));
     try {
@@ -229,12 +234,10 @@ export class StackProcess implements ManagedProcess {
     }
   }
 
-  #notReadyInTime(): LocalStackError {
-    return new LocalStackError(
-      'NOT_READY_IN_TIME',
-      `${this.name} was not ready within ${this.#specification.readyWithinMs} ms`,
-      { hint: `See ${this.logFile}.\nLast lines:\n${this.logTail()}` },
-    );
+  #notReadyInTime(waitedMs: number): LocalStackError {
+    return new LocalStackError('NOT_READY_IN_TIME', `${this.name} was not ready within ${waitedMs / 1000} s`, {
+      hint: `See ${this.logFile}.\nLast lines:\n${this.logTail()}`,
+    });
   }
 
   #endedEarly(exit: ProcessExit, from: number): LocalStackError {

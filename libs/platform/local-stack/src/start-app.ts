@@ -10,7 +10,6 @@ import { launchOf } from './overrides.ts';
 import { endOrphans } from './process-file.ts';
 import { untilHttpOk } from './until.ts';
 
-const APP_START_DEADLINE_MS = 60_000;
 /**
  * V8's memory reducer compacts a heap after 100 s without a full collection. With a part of a core, that stops a sale for
  * seconds. Only the command line can turn it off safely.
@@ -28,8 +27,6 @@ export interface AppOptions {
   readonly port?: number;
   /** Listens on this machine instead of 127.0.0.1. */
   readonly machine?: Machine | undefined;
-  /** Multiplies the time that the start may take. Default 1. */
-  readonly deadlineFactor?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -79,7 +76,6 @@ export async function startApp(options: AppOptions): Promise<AppServer> {
     },
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${url}/health/ready`, signal),
-    readyWithinMs: APP_START_DEADLINE_MS * (options.deadlineFactor ?? 1),
   });
   await child.start(options.signal);
   return childServer(child, { name, url });

@@ -12,8 +12,6 @@ import { launchOf } from './overrides.ts';
 import { endOrphans } from './process-file.ts';
 import { untilHttpOk } from './until.ts';
 
-/** Includes recovery of the logs after a crash. */
-const BROKER_START_DEADLINE_MS = 60_000;
 /** After a few quiet seconds, V8's memory reducer discards compiled code, and the next records cost twice as much. */
 const KEEP_COMPILED_CODE = '--no-memory-reducer';
 
@@ -79,7 +77,6 @@ export async function startBroker(options: LocalBrokerOptions): Promise<BrokerSe
     environment: childEnvironment({}),
     dataDirectory,
     ready: (_, signal) => untilHttpOk(`${httpUrl}/healthz`, signal),
-    readyWithinMs: BROKER_START_DEADLINE_MS,
   });
   await child.start(options.signal);
   return childServer(child, { nodeId, address: `127.0.0.1:${advertisedPort ?? kafka}`, logDirectory, httpUrl });

@@ -54,7 +54,7 @@ const PROBE_TIMEOUT_MS = 5_000;
 /** More frequent probes would take much CPU time from the processes that are starting. */
 const PROBE_INTERVAL_MS = 100;
 
-/** Waits until a GET request succeeds. */
+/** Waits until a GET request succeeds, or the signal aborts. */
 export async function untilHttpOk(url: string, signal: AbortSignal): Promise<void> {
   const probe = async (): Promise<boolean> => {
     const response = await fetch(url, {
@@ -64,5 +64,5 @@ export async function untilHttpOk(url: string, signal: AbortSignal): Promise<voi
     await response.body?.cancel();
     return response.ok;
   };
-  await until(`${url} responds`, probe, { signal, intervalMs: PROBE_INTERVAL_MS });
+  await until(`${url} responds`, probe, { signal, intervalMs: PROBE_INTERVAL_MS, timeoutMs: Infinity });
 }

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pingRedis, processStartTime, query } from '@seatlog/local-stack';
 import { externalPathOf, folderOfTest, startSleeper } from '@seatlog/local-stack/testing';
 import { readRunningStack, writeStackFile } from './stack-file.ts';
@@ -88,6 +88,23 @@ describe('startStack', () => {
     expect(pids).toHaveLength(2);
     expect(pids.filter((pid) => processStartTime(pid) !== undefined)).toEqual([]);
     expect(existsSync(join(dataDirectory, 'stack.lock'))).toBe(false);
+  });
+
+  it('says every half minute what it is waiting for', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const dataDirectory = folderOfTest();
+    const progress: StackProgress[] = [];
+    const seed = (): Promise<void> => {
+      vi.advanceTimersByTime(60_000);
+      return abortStart();
+    };
+    const external = { brokers: '127.0.0.1:9', databaseUrl: 'postgres://127.0.0.1:9', redisUrl: 'redis://127.0.0.1:9' };
+    const options = { ...withSteps(dataDirectory, { seed }), external };
+    await expect(startStack({ ...options, onProgress: (one) => progress.push(one) })).rejects.toThrow('aborted');
+    const detail = `not ready yet, still waiting. The logs are in ${join(dataDirectory, 'logs')}`;
+    const waiting = { step: 'seed', state: 'started', detail };
+    expect(progress.filter((one) => one.detail !== undefined)).toEqual([waiting, waiting]);
   });
 
   it('rejects a second stack on the same folder, and does not affect the first', async () => {

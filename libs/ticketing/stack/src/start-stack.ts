@@ -10,7 +10,7 @@
  * rejects. Only one stack can run on a data directory.
  */
 import { randomUUID } from 'node:crypto';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { shopServices } from '@seatlog/contracts';
 import type { Simulated } from '@seatlog/view-contracts';
 import {
@@ -41,6 +41,7 @@ import { STOP_RANK, StackProcesses } from './stack-parts.ts';
 import type { ServiceEndpoints, Stack, StackEndpoints, StackOptions, StackProgress } from './stack-types.ts';
 
 const CONTROLLER_ID = 100;
+const REPORT_SLOW_STEPS_MS = 30_000;
 
 /** By service. */
 type HttpPorts = Readonly<Record<string, number> & { 'booking-api': number }>;
@@ -108,6 +109,7 @@ class StackStarter {
   readonly #signal: AbortSignal;
   #appEnvironment: Readonly<Record<string, string>> = {};
   #workers: number;
+  readonly #stepsInFlight = new Set<string>();
 
   constructor(options: StackOptions, dataDirectory: string, folder: StackFolder, parts: StackProcesses) {
     const { signal } = options;
@@ -120,6 +122,11 @@ class StackStarter {
   }
 
   async run(): Promise<StackEndpoints> {
+    const reports = setInterval(() => this.#reportSlowSteps(), REPORT_SLOW_STEPS_MS);
+    return this.#startAll().finally(() => clearInterval(reports));
+  }
+
+  async #startAll(): Promise<StackEndpoints> {
     const [databaseUrl, redisUrl, { brokers, brokerHttpUrls }] = await this.#waitForAll([
       this.#migratedDatabase(),
       this.#redis(),
@@ -268,8 +275,6 @@ class StackStarter {
         ...this.#child(service === 'booking-api' ? apis.ports[index] : ports[service]),
         app: service,
         name,
-        // On a machine with few cores, the warm-up of each API slows down the start of all apps.
-        deadlineFactor: apis.ports.length,
         // With static membership, a process that is killed and restarted gets its partitions back immediately.
         environment: {
           GROUP_INSTANCE_ID: name,
@@ -341,6 +346,7 @@ class StackStarter {
     const begin = performance.now();
     const elapsedMs = (): number => Math.round(performance.now() - begin);
     this.#report({ step, state: 'started' });
+    this.#stepsInFlight.add(step);
     try {
       const result = await action();
       this.#report({ step, state: 'done', tookMs: elapsedMs() });
@@ -348,7 +354,15 @@ class StackStarter {
     } catch (error) {
       this.#report({ step, state: 'failed', tookMs: elapsedMs() });
       throw error;
+    } finally {
+      this.#stepsInFlight.delete(step);
     }
+  }
+
+  #reportSlowSteps(): void {
+    if (this.#stepsInFlight.size === 0) return;
+    const detail = `not ready yet, still waiting. The logs are in ${join(this.#dataDirectory, 'logs')}`;
+    this.#report({ step: [...this.#stepsInFlight].join(', '), state: 'started', detail });
   }
 
   #report(progress: StackProgress): void {

@@ -16,8 +16,6 @@ import { postgresBinaries } from './postgres-binaries.ts';
 import { requirePassword } from './require-password.ts';
 import { NOBODY, pathForUser, userForPostgres } from './unprivileged-user.ts';
 
-/** Includes recovery after a crash. */
-const POSTGRES_START_DEADLINE_MS = 60_000;
 const POSTGRES_USER = 'seatlog';
 const MAX_CONNECTIONS = 200;
 
@@ -88,8 +86,8 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     // Fast shutdown: ends all sessions and leaves the data directory clean.
     stopSignal: 'SIGINT',
     ...(user === undefined ? {} : { user }),
-    ready: (_, signal) => until('PostgreSQL responds', () => query(adminUrl, 'SELECT 1'), { signal }),
-    readyWithinMs: POSTGRES_START_DEADLINE_MS,
+    ready: (_, signal) =>
+      until('PostgreSQL responds', () => query(adminUrl, 'SELECT 1'), { signal, timeoutMs: Infinity }),
     shouldRetryStart: (output) => output.includes(ORPHANS_RUNNING),
   });
   await child.start(options.signal);

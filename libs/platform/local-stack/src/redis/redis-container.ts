@@ -97,8 +97,7 @@ export class RedisContainers {
         ['-c', 'trap exit TERM; while sleep 1; do :; done'],
       ),
       dataDirectory,
-      ready: (_, signal) => until('the container runs', isRunning, { signal }),
-      readyWithinMs: ENGINE_TIMEOUT_MS,
+      ready: (_, signal) => until('the container runs', isRunning, { signal, timeoutMs: Infinity }),
     }).start();
     return { name, stop: () => holder.stop() };
   }

@@ -14,8 +14,6 @@ import { until } from '../until.ts';
 import type { ContainerNetwork } from './redis-container.ts';
 import { redisProgram } from './redis-program.ts';
 
-/** Includes loading the append-only file. */
-const REDIS_START_DEADLINE_MS = 60_000;
 const PROBE_DEADLINE_MS = 1_000;
 
 export interface RedisOptions {
@@ -84,8 +82,7 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
     }),
     dataDirectory,
     workingDirectory: folder,
-    ready: (_, signal) => until('Redis responds', () => pingRedis(url), { signal }),
-    readyWithinMs: REDIS_START_DEADLINE_MS,
+    ready: (_, signal) => until('Redis responds', () => pingRedis(url), { signal, timeoutMs: Infinity }),
   });
   await child.start(options.signal);
   return childServer(child, { url, port, origin: program.origin });

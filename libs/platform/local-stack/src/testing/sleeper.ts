@@ -19,7 +19,6 @@ export function startSleeper(dataDirectory: string, options: SleeperOptions = {}
     environment: { PATH: process.env['PATH'] },
     dataDirectory,
     ready: (self, signal) => until('asleep', () => self.logTail().includes('asleep'), { signal }),
-    readyWithinMs: 60_000,
     ...(options.stopWithinMs === undefined ? {} : { stopWithinMs: options.stopWithinMs }),
   });
   return child.start();

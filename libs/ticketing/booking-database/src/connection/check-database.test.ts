@@ -77,7 +77,6 @@ describe('PgBouncer', { tags: 'pgbouncer' }, () => {
       environment: { PATH: process.env['PATH'] },
       dataDirectory: folder,
       ready: (_, signal) => until('PgBouncer responds', () => query(url, 'SELECT 1'), { signal }),
-      readyWithinMs: 60_000,
     }).start();
   });
   afterAll(() => bouncer.stop());
