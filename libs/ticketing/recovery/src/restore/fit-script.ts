@@ -8,6 +8,7 @@ const HEADING = /^-- (?:(?:Data for )?Name: (.*); Type: ([A-Z ]+); Schema: |Post
 const MAY_USE_OTHERS = /^(TRIGGER|POLICY|INDEX|FK CONSTRAINT|STATISTICS|COMMENT|PUBLICATION TABLE)$/;
 /** The entries that statements refer to by a name with a schema. */
 const HAS_NAME = /\d (TABLE|SEQUENCE|INDEX|STATISTICS|(MATERIALIZED )?VIEW|TYPE|DOMAIN|FUNCTION|PROCEDURE) /;
+const COLUMN_OPTIONS = /^(ALTER .* ALTER COLUMN .* SET) \(([^()]*)\);$/;
 const BEGIN_OPTIONAL = 'DO $optional$ BEGIN';
 
 function endOptional(what: string): string {
@@ -39,13 +40,25 @@ export async function* fitScript(
     }
     // Clients from version 17 on set this, and older servers do not know it.
     if (line.startsWith('SET transaction_timeout')) return '';
-    return /^(GRANT|REVOKE) /.test(line) ? `${BEGIN_OPTIONAL} ${move(line)} ${endOptional('a grant')}` : move(line);
+    if (/^(GRANT|REVOKE) /.test(line)) return `${BEGIN_OPTIONAL} ${move(line)} ${endOptional('a grant')}`;
+    return move(withoutColumnVersion(line));
   };
   for await (const chunk of script) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';
     yield lines.map((line) => `${fit(line)}\n`).join('');
   }
+}
+
+/**
+ * From 18.7 on, a server gives each column the internal option `pg_attver`. An older pg_dump writes it into the dump, and
+ * an older server refuses it. The other options of the column are the operator's, and stay.
+ */
+function withoutColumnVersion(line: string): string {
+  const [, statement, options] = COLUMN_OPTIONS.exec(line) ?? [];
+  if (options === undefined) return line;
+  const kept = options.split(', ').filter((option) => !option.startsWith('pg_attver='));
+  return kept.length === 0 ? '' : `${statement} (${kept.join(', ')});`;
 }
 
 /** Names that the dump only uses, such as the function of a trigger, keep their schema. */
