@@ -10,8 +10,6 @@ updates:
     ignore:
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
       - { dependency-name: embedded-postgres, update-types: ['version-update:semver-major'] }
-      # This release gives each column the option `pg_attver`, so older servers refuse its dumps.
-      - { dependency-name: embedded-postgres, versions: ['18.7.0-beta.19'] }
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }
