@@ -12,7 +12,8 @@ import { fileURLToPath } from 'node:url';
 import { ensurePackages } from './toolchain/packages.mjs';
 import { forLocalServers } from './toolchain/shell-variables.mjs';
 
-const NODE_MAJOR = 26;
+/** The oldest release that is known to have `zlib.crc32c`. */
+const OLDEST_NODE = '26.15';
 
 const root = path.resolve(fileURLToPath(new URL('..', import.meta.url)));
 const isCheckout = fs.existsSync(path.join(root, 'nx.json'));
@@ -89,9 +90,9 @@ function run(file, parameters) {
 const [name, ...parameters] = process.argv.slice(2);
 const file = commandFile(name);
 try {
-  if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR) {
+  if (process.versions.node.localeCompare(OLDEST_NODE, 'en', { numeric: true }) < 0) {
     throw new Error(
-      `Seatlog requires Node.js ${NODE_MAJOR} or later, but this is ${process.version}. Install it from https://nodejs.org, and try again.`,
+      `Seatlog requires Node.js ${OLDEST_NODE} or later, but this is ${process.version}. Install it from https://nodejs.org, and try again.`,
     );
   }
   if (!isCheckout && !fs.existsSync(file)) {

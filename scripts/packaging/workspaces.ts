@@ -74,7 +74,7 @@ export function publicManifest(workspace: Workspace): object {
     description,
     license,
     type: 'module',
-    engines: { node: '>=26' },
+    engines: { node: '>=26.15' },
     // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node`.
     main: `${main?.code}.cjs`,
     types: `${main?.types}.d.ts`,

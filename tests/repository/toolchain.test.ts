@@ -18,13 +18,15 @@ function evaluate(expression: string): unknown {
 }
 
 describe('the toolchain', () => {
-  it('refuses an old Node.js, and names the one to install', () => {
-    const old = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.22.3" })';
+  it.each(['24.22.3', '26.9.0'])('refuses Node.js %s, and names the one to install', (version) => {
+    const old = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
     const { status, stderr } = spawnSync(process.execPath, ['--import', old, 'apps/cli/bin/seatlog.mjs', '--help'], {
       cwd: repository,
       encoding: 'utf8',
     });
-    expect(stderr).toContain(`Seatlog requires Node.js ${readText('.nvmrc').trim()} or later`);
+    const oldest = JSON.parse(readText('package.json')).engines.node.replace('>=', '');
+    expect(stderr).toContain(`Seatlog requires Node.js ${oldest} or later`);
+    expect(oldest.split('.')[0]).toBe(readText('.nvmrc').trim());
     expect(status).toBe(1);
   });
 

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { crc32c, crc32cImplementation } from './crc32c.ts';
-import { tableCrc32c } from './crc32c-tables.ts';
+import { crc32c } from './crc32c.ts';
 
 /** Reference implementation, bit by bit. */
 function bitwise(bytes: Uint8Array): number {
@@ -22,12 +21,9 @@ const KNOWN: readonly [string, Uint8Array, number][] = [
   ['nothing', new Uint8Array(0), 0],
 ];
 
-describe.each([
-  ['crc32c', crc32c],
-  ['tableCrc32c', tableCrc32c],
-] as const)('%s', (_name, checksum) => {
+describe('crc32c', () => {
   it.each(KNOWN)('knows %s', (_what, bytes, expected) => {
-    expect(checksum(bytes, 0, bytes.length)).toBe(expected);
+    expect(crc32c(bytes, 0, bytes.length)).toBe(expected);
   });
 
   it('K1: matches the reference implementation at every length and alignment', async () => {
@@ -39,13 +35,9 @@ describe.each([
         (bytes, before, after) => {
           const start = Math.min(before, bytes.length);
           const end = Math.max(start, bytes.length - after);
-          expect(checksum(bytes, start, end)).toBe(bitwise(bytes.subarray(start, end)));
+          expect(crc32c(bytes, start, end)).toBe(bitwise(bytes.subarray(start, end)));
         },
       ),
     );
   });
-});
-
-it('uses the native package if it has a binary for this platform', () => {
-  expect(crc32cImplementation).toBe('native');
 });
