@@ -142,7 +142,7 @@ export class DoorController {
   ): Promise<Found<DoorOrder>> {
     await this.#assertCurrent();
     const { orders, hasMore } = await this.tickets
-      .search({ text, eventId, limit: MAX_FOUND_ORDERS })
+      .search({ text, eventId, isAtDoor: true, limit: MAX_FOUND_ORDERS })
       .catch(unavailable);
     return {
       orders: orders.map(({ orderId, name, tickets, paymentReference }) => ({

@@ -17,6 +17,8 @@ export interface OrderSearch {
   readonly text: string;
   /** Default: all events. */
   readonly eventId?: string | undefined;
+  /** Leaves out user ids and payment references, which the staff at the door can neither see nor ask a guest for. */
+  readonly isAtDoor?: boolean;
   readonly limit: number;
 }
 
@@ -25,11 +27,12 @@ type Sql = RawBuilder<unknown>;
 /** Returns the ids of the latest matching orders. */
 export async function findOrderIds(
   database: BookingDatabase,
-  { text, eventId, limit }: OrderSearch,
+  { text, eventId, isAtDoor = false, limit }: OrderSearch,
 ): Promise<string[]> {
   const words = text.split(/[\s,#\0]+/).filter((word) => searchForm(word) !== '');
   const isOfEvent = eventId === undefined ? sql`true` : sql`event_id = ${eventId}`;
-  const conditions = [isOfEvent, ...words.map((word) => sql`(${isInContact(word)} OR ${isInOrder(word, isOfEvent)})`)];
+  const matchesOrder = (word: string): Sql => isInOrder(word, isOfEvent, isAtDoor);
+  const conditions = [isOfEvent, ...words.map((word) => sql`(${isInContact(word)} OR ${matchesOrder(word)})`)];
   const findAmong = async (orders: Sql): Promise<string[]> => {
     const { rows } = await sql<{ id: string }>`
       SELECT o.id FROM ${orders} AS o
@@ -48,10 +51,7 @@ export async function findOrderIds(
   return findAmong(
     ordersIn([
       sql`SELECT order_id FROM contacts AS c WHERE ${sql.join(words.map(isInContact), sql` AND `)}`,
-      sql`SELECT id FROM orders AS o WHERE ${sql.join(
-        words.map((word) => isInOrder(word, isOfEvent)),
-        sql` OR `,
-      )}`,
+      sql`SELECT id FROM orders AS o WHERE ${sql.join(words.map(matchesOrder), sql` OR `)}`,
     ]),
   );
 }
@@ -84,9 +84,10 @@ function isInContact(word: string): Sql {
 }
 
 /** The payments also have the duplicates of an order. */
-function isInOrder(typed: string, isOfEvent: Sql): Sql {
+function isInOrder(typed: string, isOfEvent: Sql, isAtDoor: boolean): Sql {
   const word = searchForm(typed);
   if (issueKindOf(word) !== null) return sql`o.payment_reference = ${word}`;
+  if (isAtDoor) return idBeginsWith(word);
   const isInIds = sql`strpos(lower(o.user_id), ${word}) > 0 OR ${idBeginsWith(word)}`;
   if (!canBeReference(word)) return isInIds;
   return sql`${isInIds} OR starts_with(lower(o.payment_reference), ${word})

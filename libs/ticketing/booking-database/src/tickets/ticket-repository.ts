@@ -97,8 +97,8 @@ export class TicketRepository {
   }
 
   /** Returns the latest matching orders. */
-  async search({ text, eventId, limit }: OrderSearch): Promise<{ orders: TicketOrder[]; hasMore: boolean }> {
-    const ids = await findOrderIds(this.#database, { text, eventId, limit: limit + 1 });
+  async search({ limit, ...search }: OrderSearch): Promise<{ orders: TicketOrder[]; hasMore: boolean }> {
+    const ids = await findOrderIds(this.#database, { ...search, limit: limit + 1 });
     return { orders: await this.readOrders(ids.slice(0, limit)), hasMore: ids.length > limit };
   }
 
