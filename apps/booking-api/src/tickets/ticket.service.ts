@@ -8,7 +8,7 @@ import { PendingContacts } from '@seatlog/seat-lock';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { Gates } from '../overload/gates.ts';
 import { OrderReads, type ReadOptions } from '../overload/order-reads.ts';
-import { describeEvent, toTicket, unavailable } from './ticket-view.ts';
+import { describeEvent, describeMove, toTicket, unavailable } from './ticket-view.ts';
 
 /** The name of a younger order may still be in Redis. Older tickets never wait for Redis. */
 const NEW_ORDER_MS = 10 * 60_000;
@@ -42,6 +42,7 @@ export class TicketService {
     return {
       ...describeEvent(order),
       where: order.venue,
+      ...describeMove(order),
       name: order.name ?? (await earlyName),
       ...(details.length > 0 && { details }),
       simulated: isSimulatedPayment(order.paymentReference),

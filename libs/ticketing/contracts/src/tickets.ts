@@ -25,6 +25,10 @@ export const orderTicketsSchema = z
     eventName: z.string(),
     when: z.string().meta({ description: "Start of the event in the venue's time, as text" }),
     where: z.string().nullable(),
+    movedFrom: z
+      .object({ when: z.string().optional(), where: z.string().nullable().optional() })
+      .optional()
+      .meta({ description: 'The earlier `when` or `where`, if the event has got a new one since the order' }),
     name: z.string().nullable(),
     details: z
       .array(z.string())

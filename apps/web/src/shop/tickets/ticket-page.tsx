@@ -1,5 +1,5 @@
 /** A ticket, the journey of its order, and its cancellation. */
-import type { ReservationStatus } from '@seatlog/contracts';
+import type { OrderTickets, ReservationStatus } from '@seatlog/contracts';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../../page/announcer.tsx';
@@ -105,6 +105,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
   return (
     <>
       <Heading status={current} event={event} />
+      {codes?.movedFrom !== undefined && <MoveNote from={codes.movedFrom} order={codes} />}
       {event !== null && (
         <TicketCard
           event={event}
@@ -195,6 +196,16 @@ function Heading({ status: current, event }: Pick<TicketViewProps, 'status' | 'e
 /** An issued order has no payment to follow, and its holder cannot cancel it. */
 function hasJourney({ status, issuedAs }: ReservationStatus): boolean {
   return status !== 'PENDING' && issuedAs === undefined;
+}
+
+/** A buyer without an address gets no mail about a move. */
+function MoveNote({ from, order }: { readonly from: NonNullable<OrderTickets['movedFrom']>; readonly order: OrderTickets }) {
+  const { title, note } = texts.moved(from, order);
+  return (
+    <p class={`message alarm ${styles['moved']}`} role="alert">
+      <b>{title}</b> {note}
+    </p>
+  );
 }
 
 function CrowdNote({ status: { status, maxSettlementDelayMs } }: { readonly status: ReservationStatus }) {

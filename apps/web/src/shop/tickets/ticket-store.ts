@@ -16,6 +16,8 @@ export interface StoredTicket {
   readonly eventName: string;
   readonly startsAt: string;
   readonly timeZone?: string | undefined;
+  /** This browser has known another start. */
+  readonly hasNewDate?: boolean;
   /** Such as `A · row 4 · seats 18, 19`. */
   readonly seats: string;
   /** The number of those seats. A ticket of an earlier release has none, until it is refreshed. */
@@ -74,6 +76,9 @@ function load(): readonly StoredTicket[] {
 }
 
 export function saveTickets(changed: readonly StoredTicket[]): void {
-  tickets.value = changed;
-  browserStorage.setItem(KEY, JSON.stringify(changed));
+  const starts = new Map(tickets.peek().map(({ token, startsAt }) => [token, startsAt]));
+  tickets.value = changed.map((ticket) =>
+    Date.parse(starts.get(ticket.token) ?? ticket.startsAt) === Date.parse(ticket.startsAt) ? ticket : { ...ticket, hasNewDate: true },
+  );
+  browserStorage.setItem(KEY, JSON.stringify(tickets.peek()));
 }

@@ -52,11 +52,14 @@ export function TicketsPage() {
         ) : (
           <>
             <ul class={styles['tickets']}>
-              {tickets.value.map(({ token, eventName, startsAt, timeZone, seats, isCancelled, isRejected }) => (
+              {tickets.value.map(({ token, eventName, startsAt, timeZone, hasNewDate, seats, isCancelled, isRejected }) => (
                 <li key={token} data-cancelled={isCancelled}>
                   <a href={`/tickets/${token}`}>
                     <h2>{eventName}</h2>
-                    <p>{formatStart(startsAt, timeZone)}</p>
+                    <p>
+{hasNewDate && !isCancelled && <b>{texts.newDate} </b>}
+{formatStart(startsAt, timeZone)}
+</p>
                     <p>{isRejected ? texts.rejected : isCancelled ? texts.cancelled : seats}</p>
                   </a>
                 </li>

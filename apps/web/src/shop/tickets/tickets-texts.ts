@@ -62,6 +62,16 @@ export const ticketTexts = {
   delayed: "This is taking longer than usual. Please don't order again: this page shows the result when there is one.",
   crowd: (maxDelayMs: number) =>
     `Many people are buying right now. Payments, refunds and e-mails can take up to ${Math.ceil(maxDelayMs / 60_000)} minutes longer. This does not affect your seats.`,
+  moved: ({ when, where }: NonNullable<OrderTickets['movedFrom']>, current: OrderTickets) => {
+    const news = [when === undefined ? [] : 'date', where === undefined ? [] : 'venue'].flat().join(' and ');
+    const now = [when === undefined ? [] : current.when, where === undefined ? [] : (current.where ?? [])].flat();
+    const before = [when ?? [], where ?? []].flat();
+    return {
+      title: `This event has a new ${news}: ${now.join(', ')}.`,
+      note: `${before.length === 0 ? '' : `Before: ${before.join(', ')}. `}Your tickets stay valid.`,
+    };
+  },
+  newDate: 'New date:',
   paid: 'Paid',
   total: 'Total',
   returned: 'Returned',

@@ -1,6 +1,7 @@
 /** An order as people see it. */
 import type { Contact, StoredOrder } from '@seatlog/booking';
 import type { SeatFlag } from '@seatlog/seating-plans';
+import type { Schedule } from '../catalogue/event-moves.ts';
 import type { CatalogueEvent } from '../catalogue/read-catalogue.ts';
 
 export interface StoredTicket {
@@ -36,6 +37,8 @@ export interface TicketOrder extends OrderRow {
 export interface OrderRow extends StoredOrder, Contact {
   /** The time of its records. */
   readonly acceptedAt: Date;
+  /** When and where its event was to take place before each move since then, oldest first. */
+  readonly earlierSchedules?: readonly Schedule[];
   /** When it stopped being pending. */
   readonly settledAt: Date | null;
   /** Of its payment. */

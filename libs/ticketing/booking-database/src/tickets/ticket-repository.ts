@@ -38,14 +38,18 @@ export class TicketRepository {
   /** Returns the orders in the order of the ids. Unknown ids are omitted. */
   async readOrders(orderIds: readonly string[]): Promise<TicketOrder[]> {
     const { rows: orders } = await sql<OrderRow>`
-      SELECT ${orderFields}, o.settled_at AS "settledAt", c.name, c.email, (
-        SELECT coalesce(min(occurred_at), o.created_at) FROM (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r
-      ) AS "acceptedAt", (
+      SELECT ${orderFields}, o.settled_at AS "settledAt", c.name, c.email, accepted.at AS "acceptedAt", to_json(ARRAY(
+        SELECT previous FROM event_moves AS m WHERE m.event_id = o.event_id AND moved_at > accepted.at ORDER BY moved_at
+      )) AS "earlierSchedules", (
         SELECT CASE WHEN disputes @> '[{"status": "lost"}]' THEN 'lost' WHEN ${hasOpenDispute} THEN 'open' END
         FROM payments WHERE reference = o.payment_reference AND order_id = o.id
       ) AS dispute
       FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
       JOIN orders AS o USING (id) LEFT JOIN contacts AS c ON c.order_id = o.id
+      CROSS JOIN LATERAL (
+        SELECT coalesce(min(occurred_at), o.created_at) AS at
+        FROM (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r
+      ) AS accepted
       ORDER BY position`.execute(this.#database);
     if (orders.length === 0) return [];
     // A busy process takes long to notice each response, so these do not wait for each other.
