@@ -167,7 +167,7 @@ describe('the console', { tags: 'chromium' }, () => {
     await click(door, 'Undo it');
     await door.getByRole('button', { name: /^Admit / }).waitFor();
     await office.getByText(/undone on .* at <b>North<\/b>/).waitFor();
-    expect(await office.title()).toMatch(/^Order \w+ for Spring Gala \(.*\d:\d\d\)/);
+    expect(await office.title()).toMatch(/^Order \w+ for Spring Gala \(.*19:30 \S+\)/);
 
     await office.goto(`${system.url}/sale?event=spring-gala`);
     await click(office, 'Export…');

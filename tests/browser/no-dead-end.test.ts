@@ -88,7 +88,7 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Cancel and get a refund' }).click();
     await page
       .getByRole('dialog')
-      .getByText(/^Spring Gala \(.*\d:\d\d\)$/)
+      .getByText(/^Spring Gala \(.*\d:\d\d UTC\)$/)
       .waitFor();
     await page.getByRole('button', { name: 'Cancel and refund €95' }).click();
     await page.getByRole('heading', { name: 'Your reservation is cancelled' }).waitFor();
@@ -154,7 +154,7 @@ describe('a visitor', { tags: 'chromium' }, () => {
     await page.route('**/challenges/*', (route) => route.fulfill({ status: 402, json: { code: 'PAYMENT_DECLINED' } }));
     await page.route('**/events/spring-gala', (route) => route.fulfill({ json: galaPlan }));
     await page.goto(`${(await startShop()).url}/hall/spring-gala/payment/1`);
-    await expect.poll(() => page.locator('main').innerText()).toMatch(/not go through\s+Spring Gala \(.*\d:\d\d\)/);
+    await expect.poll(() => page.locator('main').innerText()).toMatch(/not go through\s+Spring Gala \(.*\d:\d\d UTC\)/);
   });
 
   it('reads why no seats are found while the basket cannot be read, and gets them afterwards', async () => {

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { type PlacedOrder, signStatusToken } from '@seatlog/booking';
-import { OrderRepository, ContactRepository, TicketRepository } from '@seatlog/booking-database';
+import { OrderRepository, ContactRepository, readEvent, scheduleOf, TicketRepository } from '@seatlog/booking-database';
 import { cancelled, created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { parse } from 'csv-parse/sync';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Gates } from '../overload/gates.ts';
 import { apiFixture, get, reserve, seat, TOKEN_SECRET } from '../testing/api-fixture.ts';
 
@@ -184,6 +184,39 @@ it('E11: sorts the door list by name or by surname', async () => {
       .map((row) => row['Surname'] ?? row['Name']);
   expect(await listed('')).toEqual(names);
   expect(await listed('sort=surname&decimal=comma', ';')).toEqual(['Łada', 'Meier', 'Ørsted', 'Zeller']);
+});
+
+it('the door does not search the user ids and payment references, which it does not show', async () => {
+  const { order, number } = await buy('Quentin');
+  await stored.database
+    .updateTable('orders')
+    .set({ payment_reference: 'pi_q1' })
+    .where('id', '=', order.orderId)
+    .execute();
+  const count = async (text: string) => (await door(`/gala/orders?search=${text}`)).json().orders.length;
+  expect(await Promise.all(['quentin', `user-${number}`, 'user', 'pi_q'].map(count))).toEqual([1, 0, 0, 0]);
+});
+
+it('E19: the tickets name the date or the venue that their event has left since the order', async () => {
+  const { order } = await buy();
+  const current = scheduleOf((await readEvent(stored.database, 'gala'))!);
+  onTestFinished(async () => void (await stored.database.deleteFrom('event_moves').execute()));
+  const movedFrom = async (year: number, changes: object) => {
+    const previous = JSON.stringify({ ...current, ...changes });
+    await stored.database
+      .insertInto('event_moves')
+      .values({ event_id: 'gala', moved_at: new Date(Date.UTC(year)), previous })
+      .execute();
+    return (await ticketsOf(order)).movedFrom;
+  };
+  const date = { startsAt: '2020-05-16T13:30:00.000Z', timeZone: 'Europe/Berlin' };
+  expect(await movedFrom(1960, date), 'before the order').toBeUndefined();
+  expect(await movedFrom(2900, {}), 'the same as today').toBeUndefined();
+  expect(await movedFrom(2901, date)).toEqual({ when: expect.stringMatching(/16 May 2020 at 15:30 CEST$/) });
+  const venue = JSON.stringify({ name: 'Red Room' });
+  await stored.database.updateTable('events').set({ venue }).where('id', '=', 'gala').execute();
+  onTestFinished(async () => void (await stored.database.updateTable('events').set({ venue: null }).execute()));
+  expect(await movedFrom(2899, { venue: 'Blue Room' })).toEqual({ where: 'Blue Room' });
 });
 
 it('E22: an undone admission is recorded once, and its ticket is admitted again', async () => {

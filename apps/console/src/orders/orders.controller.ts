@@ -35,7 +35,7 @@ import { linkWithSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Found, OperatorOrder, OperatorOrderDetails, OrderEvent } from '@seatlog/contracts';
 import { z } from 'zod';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import type { Configuration } from '../configuration.ts';
 import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { OperatorGuard } from '../http/operator.guard.ts';
@@ -159,7 +159,8 @@ function toOperatorOrder(order: TicketOrder): OperatorOrder {
   return {
     orderId,
     eventName,
-    performance: order.event === null ? eventName : performanceName(order.event),
+    performance: order.event === null ? eventName : performanceWithZone(order.event),
+    timeZone: order.event?.timeZone ?? 'UTC',
     userId,
     name,
     email,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatMoney } from './formats.ts';
+import { formatDateTime, formatMillisecond, formatMinute, formatMoney, formatSecond, formatTime } from './formats.ts';
 
 it.each([
   [9500, 'EUR', '95'],
@@ -10,3 +10,12 @@ it.each([
 ])('shows %i minor units of %s as %s', (amount, currency, expected) => {
   expect(formatMoney({ amount, currency }).replace(/[^\d.]/g, '')).toBe(expected);
 });
+
+it.each([formatMinute, formatTime, formatMillisecond, formatDateTime, formatSecond].map((format) => [format]))(
+  "time format %# shows the venue's clock, and always names its zone",
+  (format) => {
+    expect(format('2020-05-18T17:30:00Z', 'Europe/Berlin')).toMatch(/19:30\S* (CEST|GMT\+2)$/);
+    expect(format('2020-01-18T23:30:00Z', 'Europe/Berlin')).toMatch(/00:30\S* (CET|GMT\+1)$/);
+    expect(format(0)).toMatch(/\d [A-Z]{2}\S*$/);
+  },
+);

@@ -52,25 +52,36 @@ export function formatStart(startsAt: string, timeZone = 'UTC'): string {
   return formats.map((format) => format.format(new Date(startsAt))).join(', ');
 }
 
-/** Creates the formatter at its first use, because the first one of a page takes longer than rendering it. */
-function timeFormat(options: Intl.DateTimeFormatOptions): (time: number) => string {
-  let format: Intl.DateTimeFormat | undefined;
-  return (time) => (format ??= new Intl.DateTimeFormat(locale, { hourCycle, ...options })).format(time);
+/** Names the zone. Pass the venue's for the times of an event and its orders. Default: the visitor's. */
+type TimeFormat = (time: number | string, timeZone?: string) => string;
+
+/** Creates each formatter at its first use, because the first one of a page takes longer than rendering it. */
+function timeFormat(options: Intl.DateTimeFormatOptions): TimeFormat {
+  const formats = new Map<string | undefined, Intl.DateTimeFormat>();
+  return (time, timeZone) => {
+    const clock = { timeZone, hourCycle, hour: '2-digit', minute: '2-digit', timeZoneName: 'short' } as const;
+    const format = formats.get(timeZone) ?? new Intl.DateTimeFormat(locale, { ...clock, ...options });
+    formats.set(timeZone, format);
+    return format.format(new Date(time));
+  };
 }
 
-/** `14:02:11`, in the visitor's time zone. */
-export const formatTime = timeFormat({ hour: '2-digit', minute: '2-digit', second: '2-digit' });
+const DAY = { day: 'numeric', month: 'short', year: 'numeric' } as const;
 
-/** `14:02`, in the visitor's time zone. Rounds down, so a deadline is never shown later than it is. */
-export const formatMinute = timeFormat({ timeStyle: 'short' });
+/** `14:02 CEST`. Rounds down, so a deadline is never shown later than it is. */
+export const formatMinute = timeFormat({});
 
-const dateTimeFormat = timeFormat({ dateStyle: 'medium', timeStyle: 'short' });
+/** `14:02:11 CEST` */
+export const formatTime = timeFormat({ second: '2-digit' });
 
-/** `18 May 2030, 14:02`, in the visitor's time zone. */
-export const formatDateTime = (time: string): string => dateTimeFormat(Date.parse(time));
+/** `14:02:11.120 CEST` */
+export const formatMillisecond = timeFormat({ second: '2-digit', fractionalSecondDigits: 3 });
 
-/** `18 May 2030, 14:02:11`, in the visitor's time zone. */
-export const formatSecond = timeFormat({ dateStyle: 'medium', timeStyle: 'medium' });
+/** `18 May 2030, 14:02 CEST` */
+export const formatDateTime = timeFormat(DAY);
+
+/** `18 May 2030, 14:02:11 CEST` */
+export const formatSecond = timeFormat({ ...DAY, second: '2-digit' });
 
 /** `12 ms`, `3.4 s`, `48 s`, `20 min`, `3 h` */
 export function formatDuration(ms: number): string {

@@ -30,11 +30,13 @@ export const MAIL_KINDS: Readonly<Record<NonNullable<TimelineStep['mail']>, stri
 
 interface TimelineProps {
   readonly steps: readonly TimelineStep[];
+  /** The venue's, if it is known. */
+  readonly timeZone: string | undefined;
   /** The address of a record's page. Without it, the positions in the log are not shown. */
   readonly recordPath?: (partition: number, offset: number) => string;
 }
 
-export function Timeline({ steps, recordPath }: TimelineProps) {
+export function Timeline({ steps, timeZone, recordPath }: TimelineProps) {
   const times = steps.map(({ at }) => Date.parse(at));
   return (
     <ol class={styles['timeline']} aria-label="Timeline">
@@ -42,7 +44,7 @@ export function Timeline({ steps, recordPath }: TimelineProps) {
         const waitMs = Date.parse(at) - (times[index - 1] ?? Date.parse(at));
         return (
           <li key={index}>
-            <time dateTime={at}>{formatSecond(Date.parse(at))}</time>
+            <time dateTime={at}>{formatSecond(at, timeZone)}</time>
             <div>
               <b>{STEPS[type]}</b>
               {mail !== undefined && <p>{MAIL_KINDS[mail]}</p>}

@@ -169,8 +169,10 @@ export interface Found<T> {
 export interface OperatorOrder {
   readonly orderId: string;
   readonly eventName: string;
-  /** The name with the date and time, such as `Hamlet (Sat 19 May 2035, 14:30)`. */
+  /** The name with the date and time, such as `Hamlet (Sat 19 May 2035, 14:30 CEST)`. */
   readonly performance: string;
+  /** The venue's. */
+  readonly timeZone: string;
   readonly userId: string;
   readonly name: string | null;
   readonly email: string | null;

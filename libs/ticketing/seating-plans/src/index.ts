@@ -26,7 +26,7 @@ export { around, type Bounds, boundsOf, centreOf, distance, overlap } from './ge
 export { HallLayout, type LayoutRow, type LayoutSection, type PriceClass } from './hall-layout.ts';
 export { groupSeats } from './neighbours.ts';
 export { showOrganiser } from './organiser.ts';
-export { type Performance, performanceName, venueClock } from './performance-name.ts';
+export { type Performance, performanceName, performanceWithZone, venueClock } from './performance-name.ts';
 export { type SaleState, saleStateAt, type SaleTimes } from './sale-state.ts';
 export type { Area } from './scenery.ts';
 export { createSeatingPlan } from './seating-plan.ts';

@@ -8,8 +8,7 @@ export interface Performance {
 /** By time zone. Creating a format takes far longer than using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** Returns a date whose UTC fields are what the venue's clock shows at the start. */
-export function venueClock({ startsAt, timeZone = 'UTC' }: Omit<Performance, 'name'>): Date {
+function partsOf({ startsAt, timeZone = 'UTC' }: Omit<Performance, 'name'>): Intl.DateTimeFormatPart[] {
   const format =
     formats.get(timeZone) ??
     new Intl.DateTimeFormat('en-GB', {
@@ -20,9 +19,15 @@ export function venueClock({ startsAt, timeZone = 'UTC' }: Omit<Performance, 'na
       day: 'numeric',
       hour: 'numeric',
       minute: 'numeric',
+      timeZoneName: 'short',
     });
   formats.set(timeZone, format);
-  const parts = format.formatToParts(new Date(startsAt));
+  return format.formatToParts(new Date(startsAt));
+}
+
+/** Returns a date whose UTC fields are what the venue's clock shows at the start. */
+export function venueClock(performance: Omit<Performance, 'name'>): Date {
+  const parts = partsOf(performance);
   const part = (name: Intl.DateTimeFormatPartTypes): number => Number(parts.find(({ type }) => type === name)?.value);
   return new Date(Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute')));
 }
@@ -36,4 +41,10 @@ export function performanceName(performance: Performance): string {
     .toUTCString()
     .split(/[, :]+/);
   return `${performance.name} (${weekday} ${Number(day)} ${month} ${year}, ${hour}:${minute})`;
+}
+
+/** `Hamlet (Sat 19 May 2035, 14:30 CEST)`, for the text of a page, where every time names its zone. */
+export function performanceWithZone(performance: Performance): string {
+  const zone = partsOf(performance).find(({ type }) => type === 'timeZoneName')?.value;
+  return `${performanceName(performance).slice(0, -1)} ${zone})`;
 }

@@ -1,6 +1,6 @@
 /** Cancelling an event: the dry run, the confirmation and the progress (P15). */
 import type { EventCancellation, Sale } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -33,7 +33,7 @@ export function CancelEventDialog({ event, onClose }: CancelEventDialogProps) {
     </button>
   );
   return (
-    <Dialog title={`Cancel ${performanceName(event)}?`} onClose={onClose}>
+    <Dialog title={`Cancel ${performanceWithZone(event)}?`} onClose={onClose}>
       <FailureMessage failure={failure ?? dryRun.failure} />
       <form class={styles['confirm']} onSubmit={(submit) => void cancel(submit)}>
         {dryRun.value !== null && (

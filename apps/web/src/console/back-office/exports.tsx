@@ -1,5 +1,5 @@
 import type { Sale } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { csvDecimal, csvName, download } from '../../page/download.ts';
 import { usePolled } from '../../page/use-polled.ts';
@@ -23,7 +23,7 @@ export function ExportDialog({ event, onClose }: ExportDialogProps) {
   return (
     <Dialog title="Export as CSV" onClose={onClose}>
       <p>
-        <b>{performanceName(event)}</b>
+        <b>{performanceWithZone(event)}</b>
       </p>
       <p>
         Both files have the money of the payment provider and that of the box office in separate columns. The orders

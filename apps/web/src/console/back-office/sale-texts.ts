@@ -1,6 +1,6 @@
 /** Sentences of the back office that are made from its data. */
 import type { ComparedSeat, ResolvedKey, Sale, SaleSource, StuckItem } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { countOf, formatDuration, formatTime } from '../../page/formats.ts';
 
 /** The heading ignores shorter differences, because it would change with every order. */
@@ -23,7 +23,7 @@ export const unavailableSince = (sale: Sale, source: SaleSource): string =>
     : `Unavailable since ${formatTime(sale.unavailable[source]?.since ?? sale.at)}`;
 
 export function headingOf({ sold, stuck, inFlight, differences, latest, event, cancellation }: Sale): string {
-  if (cancellation) return `${performanceName(event)} is cancelled`;
+  if (cancellation) return `${performanceWithZone(event)} is cancelled`;
   const count = sold.log ?? sold.database ?? sold.lock;
   if (count === null) return 'The number of sold seats is not available';
   const seats = `${countOf(count, 'seat is', 'seats are')} sold`;

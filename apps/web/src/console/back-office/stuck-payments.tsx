@@ -1,6 +1,6 @@
 /** The payments of an event that need an operator, in pages. */
 import type { Sale, SaleMoney, StuckPayment } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { countOf, formatDateTime, formatMoney, formatNumber } from '../../page/formats.ts';
 import { usePolled } from '../../page/use-polled.ts';
@@ -110,12 +110,12 @@ function Problem({ payment, event }: { readonly payment: StuckPayment; readonly 
         )}
         <span class="quiet" role="status">
           {isOver ? '' : 'Since '}
-          {formatDateTime(new Date(since).toISOString())}. {isRequested ? 'Your request has been recorded.' : remedy}
+          {formatDateTime(since, event.timeZone)}. {isRequested ? 'Your request has been recorded.' : remedy}
         </span>
       </p>
       {(problem === 'refund-failed' || problem === 'no-response') && (
         <RefundActions
-          performance={performanceName(event)}
+          performance={performanceWithZone(event)}
           orderId={orderId}
           reference={reference}
           hasFailed={problem === 'refund-failed'}

@@ -1,5 +1,5 @@
 import type { BrokerStatus, BrokerView } from '@seatlog/view-contracts';
-import { formatNumber } from '../../page/formats.ts';
+import { formatMillisecond, formatNumber } from '../../page/formats.ts';
 
 /** Each one completes "Broker 2 is". */
 export const statusTexts: Readonly<Record<BrokerStatus, string>> = {
@@ -38,16 +38,9 @@ export function sizeText(bytes: number | null): string {
   return bytes < 1e7 ? `${formatNumber(Math.round(bytes / 1e3))} kB` : `${formatNumber(Math.round(bytes / 1e6))} MB`;
 }
 
-const preciseFormat = new Intl.DateTimeFormat('en-GB', {
-  hour: '2-digit',
-  minute: '2-digit',
-  second: '2-digit',
-  fractionalSecondDigits: 3,
-});
-
-/** `14:02:11.120`. Producers can set timestamps that are not dates. */
+/** `14:02:11.120 CEST`. Producers can set timestamps that are not dates. */
 export const preciseTime = (time: number): string =>
-  Number.isNaN(new Date(time).getTime()) ? `${time}` : preciseFormat.format(time);
+  Number.isNaN(new Date(time).getTime()) ? `${time}` : formatMillisecond(time);
 
 /** Value of `data-price`. Leader epochs use the four price colours in turn, starting with green. */
 export const epochColour = (epoch: number): number => [3, 2, 1, 4][Math.max(0, epoch) % 4] ?? 1;

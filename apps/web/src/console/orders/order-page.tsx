@@ -74,6 +74,7 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
         <h2>Timeline</h2>
         <Timeline
           steps={order.timeline}
+          timeZone={order.timeZone}
           recordPath={(partition, offset) => bytesPath({ topic: ORDERS, partition }, offset)}
         />
       </section>
@@ -88,15 +89,15 @@ export default function OrderPage({ params }: { readonly params?: Readonly<Recor
   );
 }
 
-function describeOrigin({ issuedAs, createdAt, userId }: OperatorOrderDetails): string {
-  const time = formatDateTime(createdAt);
+function describeOrigin({ issuedAs, createdAt, timeZone, userId }: OperatorOrderDetails): string {
+  const time = formatDateTime(createdAt, timeZone);
   if (issuedAs === null) return `Placed on ${time} by the user ${userId}`;
   return `${issuedAs === 'guest' ? 'Issued to a guest' : 'Sold at the box office'} on ${time}`;
 }
 
-function describeUndoing({ admittedAt, gate, undoneAt, undoneAtGate }: UndoneAdmission): string {
+function describeUndoing({ admittedAt, gate, undoneAt, undoneAtGate }: UndoneAdmission, timeZone: string): string {
   const who = undoneAtGate === null ? 'by an operator' : `at ${undoneAtGate || 'a door'}`;
-  return `admitted on ${formatDateTime(admittedAt)}${gate === '' ? '' : ` at ${gate}`}, undone on ${formatDateTime(undoneAt)} ${who}`;
+  return `admitted on ${formatDateTime(admittedAt, timeZone)}${gate === '' ? '' : ` at ${gate}`}, undone on ${formatDateTime(undoneAt, timeZone)} ${who}`;
 }
 
 function TicketState({
@@ -112,7 +113,7 @@ function TicketState({
   };
   return (
     <>
-      {describeTicket(ticket)}{' '}
+      {describeTicket(ticket, order.timeZone)}{' '}
       {admittedAt !== null && (
         <button type="button" class="button small" onClick={() => void undo()}>
           Undo the admission
@@ -122,7 +123,7 @@ function TicketState({
         .filter((undone) => undone.seatId === seatId)
         .map((undone) => (
           <p key={undone.admittedAt} class="quiet">
-            {describeUndoing(undone)}
+            {describeUndoing(undone, order.timeZone)}
           </p>
         ))}
       <FailureMessage failure={failure} />
@@ -205,7 +206,7 @@ function Mails({ order, onChange }: PartProps) {
       <h2>{order.email === null ? 'The order has no address' : `Mail to ${order.email}`}</h2>
       <ul>
         {order.mails.map((mail) => (
-          <li key={mail.mailId}>{describeMail(mail)}</li>
+          <li key={mail.mailId}>{describeMail(mail, order.timeZone)}</li>
         ))}
       </ul>
       {order.status === 'CONFIRMED' && (

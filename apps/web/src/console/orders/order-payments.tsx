@@ -42,7 +42,7 @@ export function OrderPayments({
             {history.map(({ at, type, amount, detail }, index) => (
               <li key={index}>
                 <time class="quiet" dateTime={at ?? undefined}>
-                  {at !== null && formatSecond(Date.parse(at))}
+                  {at !== null && formatSecond(at, order.timeZone)}
                 </time>
                 <span>
                   {STEPS[type]}

@@ -34,14 +34,19 @@ export function totalOf(order: OperatorOrder, tickets: Tickets = seatsOf(order))
   return formatMoney({ amount: tickets.reduce((sum, { amount }) => sum + amount, 0), currency: order.currency });
 }
 
-export function describeTicket({ state, reason, admittedAt, gate, disputed }: Tickets[number]): string {
+export function describeTicket(
+  { state, reason, admittedAt, gate, disputed }: Tickets[number],
+  timeZone: string,
+): string {
   if (disputed === true) return 'refused at the door during the dispute';
   const admission =
-    admittedAt === null ? null : `admitted on ${formatDateTime(admittedAt)}${gate === '' ? '' : ` at ${gate}`}`;
+    admittedAt === null
+      ? null
+      : `admitted on ${formatDateTime(admittedAt, timeZone)}${gate === '' ? '' : ` at ${gate}`}`;
   if (state !== 'cancelled') return admission ?? state;
   return [`cancelled (${reason?.toLowerCase().replaceAll('_', ' ')})`, admission ?? []].flat().join(', ');
 }
 
-export function describeMail({ kind, status, createdAt, error }: MailSummary): string {
-  return `${MAIL_KINDS[kind]}, ${formatDateTime(createdAt)}: ${MAIL_STATUSES[status]}. ${error ?? ''}`;
+export function describeMail({ kind, status, createdAt, error }: MailSummary, timeZone: string): string {
+  return `${MAIL_KINDS[kind]}, ${formatDateTime(createdAt, timeZone)}: ${MAIL_STATUSES[status]}. ${error ?? ''}`;
 }

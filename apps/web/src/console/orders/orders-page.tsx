@@ -1,5 +1,5 @@
 import type { Found, OperatorOrder, OrderEvent } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { EventFinder } from '../event-finder.tsx';
 import { Command, FailureMessage, Loading, Page, Scrolls } from '../page.tsx';
@@ -47,7 +47,7 @@ function Orders({ events }: { readonly events: readonly OrderEvent[] }) {
             <option value="">All events</option>
             {events.map((event) => (
               <option key={event.eventId} value={event.eventId}>
-                {performanceName(event)}
+                {performanceWithZone(event)}
               </option>
             ))}
           </select>
@@ -106,7 +106,7 @@ function OrderTable({ orders }: { readonly orders: readonly OperatorOrder[] }) {
               <td>{countSeats(order)}</td>
               <td>{totalOf(order)}</td>
               <td>{statusOf(order)}</td>
-              <td>{formatDateTime(order.createdAt)}</td>
+              <td>{formatDateTime(order.createdAt, order.timeZone)}</td>
             </tr>
           ))}
         </tbody>

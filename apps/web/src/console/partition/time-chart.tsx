@@ -1,6 +1,7 @@
 import type { PartitionView } from '@seatlog/view-contracts';
 import { useRef } from 'preact/hooks';
 import { epochColour, preciseTime } from '../cluster/cluster-texts.ts';
+import { formatTime } from '../../page/formats.ts';
 import { useWidth } from '../../page/use-width.ts';
 import { expectationOf } from './expectation.ts';
 import { logEndOf } from './log-layout.ts';
@@ -75,11 +76,11 @@ export function TimeChart({ playback, view, showsAll }: TimeChartProps) {
         <path d={`M${LEFT} ${AXIS + 0.5}H${width}`} stroke="var(--line-strong)" />
         {ticks
           .filter((at) => x(at) < width - 28)
-          .map((at) => (
+          .map((at, index) => (
             <g key={at}>
               <path d={`M${x(at) + 0.5} ${AXIS}v6`} stroke="var(--line-strong)" />
               <text x={x(at)} y={AXIS + 22} text-anchor="middle">
-                {preciseTime(at).slice(0, 8)}
+                {index === 0 ? formatTime(at) : preciseTime(at).slice(0, 8)}
               </text>
             </g>
           ))}

@@ -1,7 +1,7 @@
 /** An order that waits for the bank or for 3-D Secure. The bank returns to this page, and any tab of the session can open it. */
 import { useSignal } from '@preact/signals';
 import type { AcceptedReservation, CurrentBasket, EventSummary, Problem } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
@@ -120,7 +120,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
 
 function Performance({ eventId }: { readonly eventId: string }) {
   const event = useLoaded<EventSummary>(`/events/${eventId}`);
-  return event.type === 'loaded' && <b>{performanceName(event.value)}</b>;
+  return event.type === 'loaded' && <b>{performanceWithZone(event.value)}</b>;
 }
 
 /** A refusal with `orderId` is the outcome of this order. Any other one is about the request, such as its session. */

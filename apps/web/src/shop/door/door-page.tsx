@@ -147,6 +147,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
       )}
       <ScanOutcomes
         scans={scanner.scans.value}
+        timeZone={event.timeZone}
         onRetry={(failed) => void scanner.retry(failed).then(refresh)}
         onUndo={setUndoing}
       />
@@ -162,13 +163,19 @@ function Door({ event }: { readonly event: DoorEvent }) {
       <CodeOrSearch onEnter={enter} />
       {search !== '' && <SearchProgress search={search} found={found} />}
       {found.value !== null && (
-        <GuestList found={found.value} onAdmit={(code) => scanner.isSending(code) || scan(code)} onUndo={setUndoing} />
+        <GuestList
+          found={found.value}
+          timeZone={event.timeZone}
+          onAdmit={(code) => scanner.isSending(code) || scan(code)}
+          onUndo={setUndoing}
+        />
       )}
       {undoing !== null && (
         <UndoDialog
           eventUrl={url}
           ticket={undoing}
           gate={gate.value}
+          timeZone={event.timeZone}
           onUndone={showUndone}
           onClose={() => setUndoing(null)}
         />

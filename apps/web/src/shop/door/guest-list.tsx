@@ -6,7 +6,8 @@ import type { Polled } from '../../page/use-polled.ts';
 import styles from './door.module.css';
 import type { AdmittedTicket } from './undo-dialog.tsx';
 
-interface Handlers {
+interface SharedProps {
+  readonly timeZone: string;
   readonly onAdmit: (code: string) => void;
   readonly onUndo: (ticket: AdmittedTicket) => void;
 }
@@ -28,7 +29,7 @@ export function SearchProgress({ search, found }: { readonly search: string; rea
 }
 
 /** The orders that a search has found. */
-export function GuestList({ found, ...handlers }: Handlers & { readonly found: Found<DoorOrder> }) {
+export function GuestList({ found, ...shared }: SharedProps & { readonly found: Found<DoorOrder> }) {
   if (found.orders.length === 0) return <p role="status">No order of this event matches.</p>;
   return (
     <div class={styles['guests']}>
@@ -44,7 +45,7 @@ export function GuestList({ found, ...handlers }: Handlers & { readonly found: F
           {tickets.map((ticket) => (
             <p key={ticket.seatId}>
               {ticket.place}
-              <Action ticket={ticket} {...handlers} />
+              <Action ticket={ticket} {...shared} />
             </p>
           ))}
         </section>
@@ -54,14 +55,14 @@ export function GuestList({ found, ...handlers }: Handlers & { readonly found: F
   );
 }
 
-function Action({ ticket, onAdmit, onUndo }: Handlers & { readonly ticket: Ticket }) {
+function Action({ ticket, timeZone, onAdmit, onUndo }: SharedProps & { readonly ticket: Ticket }) {
   const { state, code, admittedAt, place } = ticket;
   if (code === null) return <small>{state === 'pending' ? 'Not confirmed yet' : 'Cancelled'}</small>;
   if (ticket.disputed === true) return <small>Payment disputed</small>;
   if (admittedAt !== null) {
     return (
       <small>
-        Admitted at {formatMinute(Date.parse(admittedAt))}{' '}
+        Admitted at {formatMinute(admittedAt, timeZone)}{' '}
         <button
           type="button"
           class="button small"

@@ -16,12 +16,12 @@ const TITLES: Readonly<Record<ScanResult['result'], string>> = {
   DISPUTED: 'Payment disputed',
 };
 
-function explain({ result, ticket }: ScanResult): string {
+function explain({ result, ticket }: ScanResult, timeZone: string): string {
   if (ticket === null) return 'This shop has not issued this code. Search for the name instead.';
   const { admittedAt, gate, eventName, when } = ticket;
   return {
     ADMITTED: '',
-    ALREADY_ADMITTED: `Admitted on ${admittedAt === null ? '' : formatDateTime(admittedAt)}${gate === '' ? '' : ` at ${gate}`}.`,
+    ALREADY_ADMITTED: `Admitted on ${admittedAt === null ? '' : formatDateTime(admittedAt, timeZone)}${gate === '' ? '' : ` at ${gate}`}.`,
     CANCELLED: 'This ticket is no longer valid.',
     RESOLD: 'The seat belongs to a newer ticket.',
     NOT_CONFIRMED: 'The order is still being recorded. Scan it again in a moment.',
@@ -37,13 +37,14 @@ function admittedTicket(scan: Scan): AdmittedTicket | null {
   return admittedAt === null ? null : { code: scan.request.code, admittedAt, place };
 }
 
-interface Handlers {
+interface SharedProps {
+  readonly timeZone: string;
   readonly onRetry: (failed: Scan) => void;
   readonly onUndo: (ticket: AdmittedTicket) => void;
 }
 
 /** Readable at arm's length, and not by colour alone. Scans that have overlapped share the space. */
-export function ScanOutcomes({ scans, ...handlers }: Handlers & { readonly scans: readonly Scan[] }) {
+export function ScanOutcomes({ scans, ...shared }: SharedProps & { readonly scans: readonly Scan[] }) {
   return (
     <section class={styles['outcomes']} role="status">
       {scans.length === 0 && (
@@ -52,13 +53,13 @@ export function ScanOutcomes({ scans, ...handlers }: Handlers & { readonly scans
         </div>
       )}
       {scans.map((scan) => (
-        <ScanOutcome key={scan.request.scanId} scan={scan} {...handlers} />
+        <ScanOutcome key={scan.request.scanId} scan={scan} {...shared} />
       ))}
     </section>
   );
 }
 
-function ScanOutcome({ scan, onRetry, onUndo }: Handlers & { readonly scan: Scan }) {
+function ScanOutcome({ scan, timeZone, onRetry, onUndo }: SharedProps & { readonly scan: Scan }) {
   const admitted = admittedTicket(scan);
   const tone = scan.type !== 'decided' ? scan.type : scan.result === 'ADMITTED' ? 'admitted' : 'refused';
   return (
@@ -84,7 +85,7 @@ function ScanOutcome({ scan, onRetry, onUndo }: Handlers & { readonly scan: Scan
             {scan.ticket?.name}
           </p>
           {scan.ticket?.simulated && <p class={styles['simulated']}>Test ticket: the payment was simulated</p>}
-          <p>{explain(scan)}</p>
+          <p>{explain(scan, timeZone)}</p>
           {admitted !== null && (
             <button type="button" class="button small" onClick={() => onUndo(admitted)}>
               Undo the admission …

@@ -12,6 +12,7 @@ interface UndoDialogProps {
   readonly eventUrl: string;
   readonly ticket: AdmittedTicket;
   readonly gate: string;
+  readonly timeZone: string;
   readonly onUndone: () => void;
   readonly onClose: () => void;
 }
@@ -20,6 +21,7 @@ export function UndoDialog({
   eventUrl,
   ticket: { code, admittedAt, place },
   gate,
+  timeZone,
   onUndone,
   onClose,
 }: UndoDialogProps) {
@@ -33,7 +35,7 @@ export function UndoDialog({
   return (
     <Dialog title="Undo this admission?" onClose={onClose}>
       <p>
-        {place} was admitted at {formatMinute(Date.parse(admittedAt))}. The ticket will open the door again, and the
+        {place} was admitted at {formatMinute(admittedAt, timeZone)}. The ticket will open the door again, and the
         organiser will see that this door has undone its admission.
       </p>
       {problem !== '' && (

@@ -3,7 +3,7 @@ import type { OrderTickets, ReservationStatus } from '@seatlog/contracts';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { JourneySection } from '../journey/journey-section.tsx';
 import { announce } from '../../page/announcer.tsx';
-import { HallLayout, performanceName } from '@seatlog/seating-plans';
+import { HallLayout, performanceName, performanceWithZone } from '@seatlog/seating-plans';
 import { GhostBar } from '../ghost-bar.tsx';
 import { NotFound } from '../not-found.tsx';
 import { About } from '../organiser.tsx';
@@ -84,7 +84,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
         <GiveBack
           order={order}
           status={current}
-          performance={performanceName(event)}
+          performance={performanceWithZone(event)}
           placeOf={placeOf}
           card={card}
           onAccepted={(refundTiming) => updateTicket(token, { refundTiming })}
@@ -105,7 +105,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
   return (
     <>
       <Heading status={current} event={event} />
-      {codes?.movedFrom !== undefined && <MoveNote from={codes.movedFrom} order={codes} />}
+      <MoveNote order={codes} />
       {event !== null && (
         <TicketCard
           event={event}
@@ -157,7 +157,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
           {!hasEnded && cancellation}
         </JourneySection>
       )}
-      {status !== 'PENDING' && <OrderHistory token={token} />}
+      {status !== 'PENDING' && <OrderHistory token={token} event={event} />}
     </>
   );
 }
@@ -199,8 +199,9 @@ function hasJourney({ status, issuedAs }: ReservationStatus): boolean {
 }
 
 /** A buyer without an address gets no mail about a move. */
-function MoveNote({ from, order }: { readonly from: NonNullable<OrderTickets['movedFrom']>; readonly order: OrderTickets }) {
-  const { title, note } = texts.moved(from, order);
+function MoveNote({ order }: { readonly order: OrderTickets | null }) {
+  if (order?.movedFrom === undefined) return null;
+  const { title, note } = texts.moved(order.movedFrom, order);
   return (
     <p class={`message alarm ${styles['moved']}`} role="alert">
       <b>{title}</b> {note}

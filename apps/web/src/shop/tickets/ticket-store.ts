@@ -78,7 +78,9 @@ function load(): readonly StoredTicket[] {
 export function saveTickets(changed: readonly StoredTicket[]): void {
   const starts = new Map(tickets.peek().map(({ token, startsAt }) => [token, startsAt]));
   tickets.value = changed.map((ticket) =>
-    Date.parse(starts.get(ticket.token) ?? ticket.startsAt) === Date.parse(ticket.startsAt) ? ticket : { ...ticket, hasNewDate: true },
+    Date.parse(starts.get(ticket.token) ?? ticket.startsAt) === Date.parse(ticket.startsAt)
+      ? ticket
+      : { ...ticket, hasNewDate: true },
   );
   browserStorage.setItem(KEY, JSON.stringify(tickets.peek()));
 }

@@ -52,18 +52,20 @@ export function TicketsPage() {
         ) : (
           <>
             <ul class={styles['tickets']}>
-              {tickets.value.map(({ token, eventName, startsAt, timeZone, hasNewDate, seats, isCancelled, isRejected }) => (
-                <li key={token} data-cancelled={isCancelled}>
-                  <a href={`/tickets/${token}`}>
-                    <h2>{eventName}</h2>
-                    <p>
-{hasNewDate && !isCancelled && <b>{texts.newDate} </b>}
-{formatStart(startsAt, timeZone)}
-</p>
-                    <p>{isRejected ? texts.rejected : isCancelled ? texts.cancelled : seats}</p>
-                  </a>
-                </li>
-              ))}
+              {tickets.value.map(
+                ({ token, eventName, startsAt, timeZone, hasNewDate, seats, isCancelled, isRejected }) => (
+                  <li key={token} data-cancelled={isCancelled}>
+                    <a href={`/tickets/${token}`}>
+                      <h2>{eventName}</h2>
+                      <p>
+                        {hasNewDate && !isCancelled && <b>{texts.newDate} </b>}
+                        {formatStart(startsAt, timeZone)}
+                      </p>
+                      <p>{isRejected ? texts.rejected : isCancelled ? texts.cancelled : seats}</p>
+                    </a>
+                  </li>
+                ),
+              )}
             </ul>
             <small>{texts.stored}</small>
           </>
