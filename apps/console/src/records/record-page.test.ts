@@ -41,4 +41,5 @@ it('L15: pages through every record once, finds keys, values and headers in all 
   expect(await find('"ID": 1234')).toHaveLength(20);
   expect(await find('trace: t17.')).toMatchObject([{ key: 'seat-2', headers: [{ key: 'trace', value: 't17.' }] }]);
   expect(await find('"id": 2')).toEqual([]);
+  expect((await readRecordPage(client.admin(), partitions, { key: '', search: 'id' })).searched).toBe(40);
 });

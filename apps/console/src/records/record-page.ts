@@ -84,7 +84,8 @@ async function readBackwards(
   let searched = 0;
   while (from > start && records.length < PAGE_SIZE) {
     const to = from;
-    from = Math.max(start, to - (matches === null ? PAGE_SIZE : SEARCH_STEP));
+    // The steps grow, so that a search for something frequent reads only the end of the partition.
+    from = Math.max(start, to - Math.min(SEARCH_STEP, PAGE_SIZE + 3 * (end - to)));
     const step: TopicRecord[] = [];
     for await (const record of readRange(admin, summary, from, to)) {
       searched += 1;
