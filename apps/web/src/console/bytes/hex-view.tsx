@@ -75,6 +75,7 @@ export function HexView({ bytes, fields, highlighted, onHighlight, edits }: HexV
           class={styles['hex']}
           width="800"
           height={y(end - 1) + ROW + 2}
+          viewBox={`0 0 800 ${y(end - 1) + ROW + 2}`}
           role="img"
           aria-label="The list of fields describes these bytes"
         >
