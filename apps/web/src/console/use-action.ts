@@ -25,11 +25,14 @@ export function useAction(situation?: unknown): Action {
     setFailure(null);
     const reply = await sendRequest<T>(url, { method: 'POST', body });
     setInFlight((all) => all.filter((other) => other !== request));
-    if (!reply.ok) setFailure(withDoubt(reply, 'This may have been done.', 'Check that before you try again.'));
+    if (!reply.ok) setFailure(mayBeDone(reply));
     return reply.ok ? reply.value : null;
   };
   return { isInFlight: inFlight.length > 0, failure, post };
 }
+
+export const mayBeDone = (failure: Failure): Failure =>
+  withDoubt(failure, 'This may have been done.', 'Check that before you try again.');
 
 /** A request without a response may have been processed, so its failure must not read as if nothing had happened. */
 export function withDoubt(failure: Failure, doubt: string, hint: string): Failure {

@@ -1,6 +1,7 @@
 import type { ProduceRequest, ProduceResult, StageRequest } from '@seatlog/view-contracts';
 import { useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
+import { mayBeDone } from '../use-action.ts';
 import { type Failure, type RequestOptions, sendRequest } from '../../page/http.ts';
 
 export type Actions = ReturnType<typeof useActions>;
@@ -10,7 +11,7 @@ export function useActions() {
   const [failure, setFailure] = useState<Failure | null>(null);
   const request = async <T>(url: string, body: object, method: RequestOptions['method'] = 'POST') => {
     const reply = await sendRequest<T>(url, { method, body });
-    setFailure(reply.ok ? null : reply);
+    setFailure(reply.ok ? null : mayBeDone(reply));
     return reply.ok ? reply.value : null;
   };
   const isLab = capabilities.value?.mode === 'lab';

@@ -3,7 +3,7 @@ import type { ControlAction, ControlRoom, SaleSettings } from '@seatlog/contract
 import { useState } from 'preact/hooks';
 import { Icon } from '../../theme/icon.tsx';
 import { FailureMessage } from '../page.tsx';
-import { useAction } from '../use-action.ts';
+import { mayBeDone, useAction } from '../use-action.ts';
 import { type Failure, sendRequest } from '../../page/http.ts';
 import styles from './control.module.css';
 
@@ -93,7 +93,7 @@ export function Settings({ room: { settings, brokers } }: { readonly room: Contr
   const change = async (key: keyof SaleSettings, value: Value) => {
     setPending((others) => ({ ...others, [key]: value }));
     const reply = await sendRequest('/api/control/settings', { method: 'PATCH', body: { [key]: value } });
-    setFailure(reply.ok ? null : reply);
+    setFailure(reply.ok ? null : mayBeDone(reply));
     // The stream needs up to a second to bring the new value.
     setTimeout(
       () => setPending((all) => (all[key] === value ? { ...all, [key]: undefined } : all)),
