@@ -23,7 +23,7 @@ import type {
 import type { GhostBuyers } from '../ghosts/ghost-buyers.ts';
 import type { StagedProcess, StagedShop } from '../staged-process.ts';
 import { ExperimentRun, SPIKE_SECONDS } from './experiment-run.ts';
-import { closeExperimentSales, openExperimentSale } from './experiment-sale.ts';
+import { closeExperimentSales, isExperimentSale, openExperimentSale } from './experiment-sale.ts';
 import { EXPERIMENTS } from './experiments.ts';
 import { KeptSettings } from './kept-settings.ts';
 import { LeaderFaults } from './leader-faults.ts';
@@ -31,7 +31,7 @@ import { RecordedSale } from './recorded-sale.ts';
 import { ReplicaReader } from './replica-reader.ts';
 import { SaleControls, type Workers } from './sale-controls.ts';
 import { Spike, type SpikeRequest } from './spike.ts';
-import { describeOrders } from './spike-outcome.ts';
+import { describeBuyers, describeOrders } from './spike-outcome.ts';
 import { WorkerGroupReader } from './worker-group.ts';
 
 const INTERVAL_MS = 1000;
@@ -185,12 +185,14 @@ export class ControlRoom implements AsyncDisposable {
     return needed === 1 || this.#sale.brokers.filter(({ isManual }) => isManual !== true).length >= needed;
   }
 
-  #statusOf({ status, startedAt, accepted, leftOrdersOpen }: Spike): SpikeStatus {
+  #statusOf({ status, buyers, leftOrdersOpen }: Spike): SpikeStatus {
     if (status.state !== 'finished' && status.state !== 'stopped') return status;
-    const counts = { accepted, ...this.#record.countsSince(startedAt) };
+    const { accepted } = buyers;
+    const counts = { accepted, ...this.#record.countsSince(status.startedAt) };
     const isOpen = counts.lost.length + counts.waiting + counts.unchecked > 0;
-    const hasNoReport = status.state === 'stopped' && accepted > 0;
-    return leftOrdersOpen || isOpen || hasNoReport ? { ...status, outcome: describeOrders(counts) } : status;
+    const hasNoReport = status.state === 'stopped' && buyers.arrived > 0;
+    if (!leftOrdersOpen && !isOpen && !hasNoReport) return status;
+    return { ...status, outcome: `${describeBuyers(buyers)} ${describeOrders(counts)}` };
   }
 
   #change(settings: SaleSettings, mark: (text: string) => void = () => undefined): Promise<SaleSettings> {
@@ -224,10 +226,11 @@ export class ControlRoom implements AsyncDisposable {
     this.#requireNoSpike();
     const before = this.#settings;
     const ghosts = ghostBuyers.settings;
-    const spike = { rate: plan.rate, seconds: SPIKE_SECONDS, waitingRoom: false, isDirect: true };
+    const spike = { rate: plan.rate, seconds: SPIKE_SECONDS, waitingRoom: false, isGuided: true };
     ghostBuyers.configure({ perMinute: 0 });
     for (const worker of workers.all()) if (worker.status.state === 'paused') worker.resume();
     this.#spike = null;
+    this.#record.forgetLosses(isExperimentSale);
     this.#record.clearChart();
     this.#experiment = new ExperimentRun(plan, {
       read: () => this.read(),
@@ -260,13 +263,13 @@ export class ControlRoom implements AsyncDisposable {
   }
 
   async #startSpike(request: SpikeRequest): Promise<void> {
-    await this.#requireTestEvent(request.eventId);
+    const eventName = await this.#requireTestEvent(request.eventId);
     this.#requireNoSpike();
     await this.#controls.setSwitches({ eventWithoutQueue: request.waitingRoom ? null : request.eventId });
     this.#requireNoSpike();
     const { stack } = this.#sale;
     this.#spike = new Spike(stack, request, {
-      addOrders: (orders) => this.#record.addOrders(orders),
+      addOrders: (orders) => this.#record.addOrders(orders.map((order) => ({ ...order, eventName }))),
       addSecond: (second) =>
         this.#record.addSecond({ ...second, isSimulated: Object.values(stack.simulated).some((ms) => ms > 0) }),
     });
@@ -286,7 +289,8 @@ export class ControlRoom implements AsyncDisposable {
     for (let from = 0; from < orderIds.length; from += ORDERS_PER_TRANSACTION)
       await this.#cancellations.cancelOrders(orderIds.slice(from, from + ORDERS_PER_TRANSACTION), 'OPERATOR', 'seat');
     this.#spike = null;
-    this.#record.forgetLosses(eventId);
+    // The event of an experiment is closed, so it cannot be reset itself.
+    this.#record.forgetLosses((other) => other === eventId || isExperimentSale(other));
     this.#record.clearChart();
     this.#record.mark('reset', `${name} reset: ${plural(orderIds.length, 'order')} cancelled`);
   }

@@ -3,8 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { median, sum } from '@seatlog/load-tests/instruments';
 import { STALL_MS } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
+import { createCpuMeter } from '@seatlog/service/cpu-meter';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
-import { conclusionOf, type ExperimentPlan, type StepPlan } from './experiments.ts';
+import { conclusionOf, type ExperimentPlan, SATURATION, type StepPlan } from './experiments.ts';
 import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
@@ -18,6 +19,8 @@ const WINDOW_MS = { confirmed: 12_000, response: 8000, added: 8000, lost: 0 } as
 const RECOVERY_MS = 5000;
 const PATIENCE_MS = 60_000;
 const POLL_MS = 200;
+/** From this busy share of the cores on, processes wait for a core, which theory leaves out. */
+const SATURATED_SHARE = 0.9;
 
 export interface ExperimentControls {
   readonly read: () => StagedSale;
@@ -44,6 +47,10 @@ export class ExperimentRun {
   readonly #plan: ExperimentPlan;
   readonly #controls: ExperimentControls;
   readonly #stopping = new AbortController();
+  /** Returns the busy share of the cores since its previous call. */
+  readonly #readBusyShare = createCpuMeter();
+  /** Whether the cores were saturated during a step that differs from theory. */
+  #wasSaturated = false;
 
   constructor(plan: ExperimentPlan, controls: ExperimentControls) {
     const { id, question, expectation, rate, settings } = plan;
@@ -73,10 +80,13 @@ export class ExperimentRun {
         if (step.storage !== undefined) await this.#timeOrders(index, { ...step, ...step.storage }, eventId);
         else await (step.figure === 'lost' ? this.#kill(index, step) : this.#measure(index, step));
       }
-      this.#end(...conclusionOf(this.#plan, this.status.steps));
+      this.#end(...conclusionOf(this.#plan, this.status.steps, this.#wasSaturated));
     } catch (error) {
       if (this.#stopping.signal.aborted) this.#end('stopped', 'The experiment was stopped.');
-      else this.#end('failed', `The experiment could not go on. ${errorMessage(error)}`);
+      else {
+        const cores = this.#readBusyShare() >= SATURATED_SHARE ? ` ${SATURATION}` : '';
+        this.#end('failed', `The experiment could not go on. ${errorMessage(error)}${cores}`);
+      }
     }
     await this.#controls.cleanUp();
   }
@@ -108,7 +118,7 @@ export class ExperimentRun {
   ): Promise<void> {
     const { bypassLog, mark, stallDatabase, placedBetween } = this.#controls;
     await bypassLog(usesLog ? null : eventId);
-    this.#setStep(index, { markId: mark(name) });
+    this.#begin(index, mark(name));
     const way = usesLog ? 'The API writes each order to the log…' : 'The API inserts each order during its request…';
     this.#note(stalls ? `PostgreSQL stores no order for ${STALL_MS / 1000} s…` : way);
     if (stalls) await stallDatabase();
@@ -122,10 +132,16 @@ export class ExperimentRun {
       ({ tickets }) => (tickets.at(-1)?.at ?? 0) >= countedAt && placedBetween(from, to) !== null,
     );
     const orders = placedBetween(from, to) ?? [];
-    if (orders.length === 0) throw new Error('The shop accepted no order.');
-    this.#setResult(index, median(orders.map(({ responseMs }) => responseMs)), {
-      ticketMs: median(orders.map(({ ticketMs }) => ticketMs)),
-      waitMs: Math.max(...orders.map(({ ticketMs, responseMs }) => ticketMs - responseMs)),
+    const failed = this.#failedBetween(from, Math.max(to, countedAt));
+    if (orders.length <= failed)
+      throw new Error(`The shop accepted ${orders.length} orders, and ${failed} buyers failed.`);
+    // A buyer who has failed counts as slower than any other.
+    const typical = (time: 'responseMs' | 'ticketMs'): number =>
+      median([...orders.map((order) => order[time]), ...Array<number>(failed).fill(Infinity)]);
+    this.#setResult(index, typical('responseMs'), {
+      endedAt: to,
+      failed,
+      ticketMs: typical('ticketMs'),
       accepted: (1000 * orders.length) / (to - from),
     });
   }
@@ -142,7 +158,7 @@ export class ExperimentRun {
       await this.#untilNoBacklog();
       await this.#controls.change({ workPerSeatMs: this.#plan.settings.workPerSeatMs });
     }
-    this.#setStep(index, { markId: this.#controls.mark(name) });
+    const beganAt = this.#begin(index, this.#controls.mark(name));
     this.#note(`Measuring with ${name.replace(/^Key: /, 'the key ')}…`);
     const from = Date.now() + (index === 0 || change?.workers !== undefined ? WARM_UP_MS : SETTLE_MS);
     const to = from + WINDOW_MS[figure];
@@ -160,8 +176,14 @@ export class ExperimentRun {
       added: responseMs - (this.status.steps[0]?.result?.value ?? 0),
       lost: 0,
     };
-    const waitMs = Math.max(0, ...tickets.slice(-3).flatMap((second) => second.waitMs ?? []));
-    this.#setResult(index, values[figure], { waitMs, accepted: mean(seconds.map(({ accepted }) => accepted)) });
+    // The chart draws these seconds for the step.
+    const drawn = sale.tickets.filter(({ at }) => at - 1000 >= beganAt && at <= to);
+    this.#setResult(index, values[figure], {
+      endedAt: to,
+      failed: this.#failedBetween(beganAt, to),
+      waitMs: Math.max(0, ...drawn.flatMap((second) => second.waitMs ?? [])),
+      accepted: mean(seconds.map(({ accepted }) => accepted)),
+    });
   }
 
   async #kill(index: number, { change }: StepPlan): Promise<void> {
@@ -172,13 +194,28 @@ export class ExperimentRun {
       await sleep(SETTLE_MS, undefined, { signal: this.#stopping.signal });
     }
     this.#note('Holding the followers, then killing the leader…');
+    const heldAt = Date.now();
     const replicas = await this.#controls.holdAndKill();
     const markId = this.#controls.read().marks.findLast(({ type }) => type === 'kill')?.id ?? null;
     const lostOf = ({ marks }: StagedSale): number | null => marks.find(({ id }) => id === markId)?.lost ?? null;
-    this.#setStep(index, { markId });
+    this.#begin(index, markId);
     this.#note('A follower takes over, and the accepted orders are compared with its log…');
     const sale = await this.#until('The log could not be read', (current) => lostOf(current) !== null);
-    this.#setResult(index, lostOf(sale) ?? 0, { waitMs: null, accepted: null, replicas });
+    const endedAt = Date.now();
+    this.#setResult(index, lostOf(sale) ?? 0, { endedAt, failed: this.#failedBetween(heldAt, endedAt), replicas });
+  }
+
+  /** Returns the time of the mark. */
+  #begin(index: number, markId: number | null): number {
+    this.#setStep(index, { markId });
+    this.#readBusyShare();
+    return this.#controls.read().marks.find(({ id }) => id === markId)?.at ?? Date.now();
+  }
+
+  /** The buyers of an experiment do not retry, so each failed request is a failed buyer. */
+  #failedBetween(from: number, to: number): number {
+    const seconds = this.#controls.read().seconds.filter(({ at }) => at > from && at <= to);
+    return sum(seconds.flatMap(({ failures }) => Object.values(failures)));
   }
 
   async #untilGroupIsReady({ workers, partitions = 1 }: SaleSettings): Promise<void> {
@@ -218,15 +255,18 @@ export class ExperimentRun {
   #setResult(
     index: number,
     value: number,
-    more: Pick<NonNullable<ExperimentStep['result']>, 'waitMs' | 'ticketMs' | 'accepted' | 'replicas'>,
+    more: Pick<
+      NonNullable<ExperimentStep['result']>,
+      'endedAt' | 'failed' | 'waitMs' | 'ticketMs' | 'accepted' | 'replicas'
+    >,
   ): void {
     const { min = 0, max = 0 } = this.#plan.steps[index]?.expected ?? {};
     const { group, settings, spike } = this.#controls.read();
     // The spike does not know when the log is bypassed, and would blame the brokers for the time of an insert.
     const verdict = this.#plan.steps[index]?.storage === undefined ? spike?.verdict : undefined;
-    this.#setStep(index, {
-      result: { value, agrees: value >= min && value <= max, ...more, group, settings, verdict },
-    });
+    const agrees = value >= min && value <= max;
+    this.#wasSaturated ||= !agrees && this.#readBusyShare() >= SATURATED_SHARE;
+    this.#setStep(index, { result: { value, agrees, ...more, group, settings, verdict } });
   }
 
   #setStep(index: number, change: Partial<ExperimentStep>): void {

@@ -10,6 +10,8 @@ const SEATS_PER_ROW = 50;
 const LOAD_TIMEOUT_MS = 30_000;
 const YEAR_MS = 365 * 86_400_000;
 
+export const isExperimentSale = (eventId: string): boolean => eventId.startsWith(PREFIX);
+
 /** Returns its id. It starts after all other events, because pages show the earliest one first. */
 export async function openExperimentSale(
   { databaseUrl, bookingApiUrl }: Pick<StackEndpoints, 'databaseUrl' | 'bookingApiUrl'>,

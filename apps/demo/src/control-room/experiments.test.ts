@@ -6,14 +6,16 @@ it.each([
   [[900, 100, 2, 41], 'failed', 'A guarantee is broken: the killed leader lost 2'],
   [[20, 100, 0, 0], 'differs', 'inconclusive'],
   [[900, 100, 0, 41], 'differs', 'differ from theory. Try it again.'],
-])('L25 the figures %j of the experiment on acks end as %s', (values, state, text) => {
+  [[900, 100, 0, 70], 'differs', 'lost no accepted order. With acks=1, it lost 70.'],
+  [[900, 100, 0, 70], 'differs', 'The cores of this machine were saturated', true],
+])('L25 the figures %j of the experiment on acks end as %s', (values, state, text, wasSaturated = false) => {
   const plan = EXPERIMENTS.find(({ id }) => id === 'acks')!;
   const steps = plan.steps.map((step, index) => {
     const value = values[index]!;
     const agrees = value >= step.expected.min && value <= step.expected.max;
-    return { ...step, markId: 1, result: { value, agrees, accepted: 20, waitMs: 0, group: null, settings: {} } };
+    return { ...step, markId: 1, result: { value, agrees, endedAt: 0, failed: 0, group: null, settings: {} } };
   });
-  expect(conclusionOf(plan, steps)).toEqual([state, expect.stringContaining(text)]);
+  expect(conclusionOf(plan, steps, wasSaturated)).toEqual([state, expect.stringContaining(text)]);
 });
 
 it.each([
@@ -23,10 +25,10 @@ it.each([
   const plan = EXPERIMENTS[0]!;
   const steps = plan.steps.map((step, index) => {
     const [value, ticketMs] = [[25, 1700, 15, 14][index]!, [25, 1700, loggedMs, 1600][index]!];
-    const result = { value, ticketMs, agrees: true, accepted: 20, waitMs: 0, group: null, settings: {} };
+    const result = { value, ticketMs, agrees: true, endedAt: 0, failed: 0, group: null, settings: {} };
     return { ...step, markId: 1, result };
   });
-  const answer = conclusionOf(plan, steps)[1].replaceAll('\u00a0', ' ');
+  const answer = conclusionOf(plan, steps, false)[1].replaceAll('\u00a0', ' ');
   expect(answer).toContain('after 14 ms instead of 1.7 s, but their tickets still took 1.6 s');
   expect(answer).toContain(text);
 });

@@ -102,7 +102,7 @@ export const EXPERIMENTS: readonly ExperimentPlan[] = [
     id: 'more-partitions',
     title: 'More partitions',
     question: `How many partitions do ${BUYERS} buyers per second need?`,
-    expectation: `${SLOW_SALE} Four workers run, but each needs a partition. Expect ${PER_WORKER} more orders per second from each partition, until the workers keep up.`,
+    expectation: `${SLOW_SALE} Four workers run, but each needs a partition. Expect ${PER_WORKER} more orders per second from each partition, up to ${BUYERS}.`,
     settings: { ...PLAIN, workPerSeatMs: WORK_MS, partitions: 1, workers: 4 },
     steps: [
       { name: '1 partition', ...confirms(1) },
@@ -163,10 +163,13 @@ export const EXPERIMENTS: readonly ExperimentPlan[] = [
   },
 ];
 
+export const SATURATION = 'The cores of this machine were saturated, which slows every process down.';
+
 /** Says only what was measured. A loss that must not happen comes before everything else. */
 export function conclusionOf(
   plan: ExperimentPlan,
   steps: readonly ExperimentStep[],
+  wasSaturated: boolean,
 ): readonly [Experiment['state'], string] {
   const differing = steps.flatMap(({ result, ...step }) => (result?.agrees === false ? { ...step, ...result } : []));
   const [first] = differing;
@@ -189,9 +192,15 @@ export function conclusionOf(
       'differs',
       'The experiment is inconclusive, because the kill had no effect: even acks=1 lost no order. Try it again.',
     ];
-  const isShort = first.accepted !== null && first.accepted < (1 - TOLERANCE) * plan.rate;
-  const accepted = isShort
-    ? ` The shop accepted only ${Math.round(first.accepted ?? 0)} of ${plan.rate} orders per second.`
-    : '';
-  return ['differs', `The figures marked with ≠ differ from theory.${accepted} Try it again.`];
+  const { accepted = plan.rate } = first;
+  const lost = steps.findLast(({ figure }) => figure === 'lost')?.result?.value;
+  const sentences = [
+    // Whether orders are lost does not depend on the speed of the machine.
+    lost !== undefined && `With acks=all, the killed leader lost no accepted order. With acks=1, it lost ${lost}.`,
+    'The figures marked with ≠ differ from theory.',
+    accepted < (1 - TOLERANCE) * plan.rate &&
+      `The shop accepted only ${Math.round(accepted)} of ${plan.rate} orders per second.`,
+    wasSaturated ? `${SATURATION} Close other programs, and try it again.` : 'Try it again.',
+  ];
+  return ['differs', sentences.filter((sentence) => sentence !== false).join(' ')];
 }

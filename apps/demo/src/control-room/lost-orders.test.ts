@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { AcksHistory } from '@seatlog/load-tests';
 import { LostOrders, type LossSources } from './lost-orders.ts';
-import { describeOrders } from './spike-outcome.ts';
+import { describeBuyers, describeOrders } from './spike-outcome.ts';
 import { Tickets } from './tickets.ts';
 
 const order = (orderId: string, ageMs: number) => ({
   orderId,
   eventId: 'gala',
+  eventName: 'Gala',
   acceptedAt: Date.now() - ageMs,
   seatIds: [],
 });
@@ -42,8 +43,8 @@ it('L13: forgets the losses of one event, and keeps those of the others', async 
   } satisfies Partial<LossSources> as unknown as LossSources);
   losses.add([order('of-gala', 9000), { ...order('of-club', 9000), eventId: 'club' }]);
   await losses.check(Infinity, []);
-  expect(losses.forget('club')).toEqual(['of-club']);
-  expect(losses.all).toMatchObject([{ orderId: 'of-gala' }]);
+  expect(losses.forget((eventId) => eventId === 'club')).toEqual(['of-club']);
+  expect(losses.all).toMatchObject([{ orderId: 'of-gala', eventName: 'Gala' }]);
 });
 
 it('L13: knows the acks of an order after they have been switched', () => {
@@ -66,11 +67,21 @@ it('L13: tells lost orders from waiting ones, and from those that are not checke
   expect(describeOrders(none)).toMatch(/50 accepted orders are decided, and none is lost/);
 });
 
-it('L10: counts the tickets of each second and their wait, and zero while the workers stand still', async () => {
+it('L11: counts each buyer of a spike once', () => {
+  expect(describeBuyers({ arrived: 400, accepted: 124, turnedAway: 1 })).toBe(
+    'Of 400 buyers, 124 have an accepted order, 1 was turned away, and 275 have failed.',
+  );
+  expect(describeBuyers({ arrived: 40, accepted: 38, turnedAway: null })).toMatch(/38 have .*, and 2 have none\.$/);
+});
+
+it('L10: counts the tickets of each second, their wait and the backlog, and zero while the workers stand still', async () => {
   let decided: { orderId: string; at: number; isConfirmed: boolean }[] = [];
-  const tickets = new Tickets(async (orderIds) => decided.filter(({ orderId }) => orderIds.includes(orderId)));
+  const tickets = new Tickets(
+    async (orderIds) => decided.filter(({ orderId }) => orderIds.includes(orderId)),
+    (orderId) => orderId === 'lost',
+  );
   await tickets.check(1000, false);
-  tickets.add(['a', 'b', 'c'].map((orderId) => ({ orderId, acceptedAt: 1200 })));
+  tickets.add(['a', 'b', 'c', 'lost'].map((orderId) => ({ orderId, acceptedAt: 1200 })));
   await tickets.check(3000, true);
   decided = [
     { orderId: 'a', at: 3700, isConfirmed: true },
@@ -79,8 +90,8 @@ it('L10: counts the tickets of each second and their wait, and zero while the wo
   await tickets.check(4000, true);
   await tickets.check(4000, true);
   expect(tickets.seconds.slice(-2)).toEqual([
-    { at: 3000, confirmed: 0, waitMs: null },
-    { at: 4000, confirmed: 1, waitMs: 2500 },
+    { at: 3000, confirmed: 0, waitMs: null, backlog: 3 },
+    { at: 4000, confirmed: 1, waitMs: 2500, backlog: 1 },
   ]);
-  expect(tickets.undecided.map(({ orderId }) => orderId)).toEqual(['c']);
+  expect(tickets.undecided.map(({ orderId }) => orderId)).toEqual(['c', 'lost']);
 });

@@ -64,9 +64,9 @@ export class LostOrders {
     for (const orderId of orderIds) this.#lost.delete(orderId);
   }
 
-  /** Returns the ids of the event's lost orders. */
-  forget(eventId: string): readonly string[] {
-    const orderIds = this.all.filter((order) => order.eventId === eventId).map(({ orderId }) => orderId);
+  /** Returns the ids of the lost orders of those events. */
+  forget(isOfEvent: (eventId: string) => boolean): readonly string[] {
+    const orderIds = this.all.filter(({ eventId }) => isOfEvent(eventId)).map(({ orderId }) => orderId);
     this.withdraw(orderIds);
     return orderIds;
   }
@@ -89,10 +89,10 @@ export class LostOrders {
     const missing = due.filter(isMissing);
     const seats = await catalogue.findSeats(missing.flatMap(({ seatIds }) => seatIds));
     for (const order of missing) {
-      const { orderId, eventId, acceptedAt, seatIds } = order;
+      const { orderId, eventId, eventName, acceptedAt, seatIds } = order;
       const places = seatIds.flatMap((seatId) => seats.get(seatId) ?? []).map(placeOf);
       const place = places.join(', ');
-      this.#lost.set(orderId, { orderId, eventId, acceptedAt, acks: acksOf(order), place, payment: null });
+      this.#lost.set(orderId, { orderId, eventId, eventName, acceptedAt, acks: acksOf(order), place, payment: null });
     }
     for (const { orderId } of due) {
       this.#open.delete(orderId);

@@ -28,7 +28,10 @@ export class RecordedSale {
   #marks: readonly Mark[] = [];
 
   constructor(kafka: KafkaClient, database: BookingDatabase, payments: () => Promise<PaymentGateway>) {
-    this.tickets = new Tickets((orderIds) => readDecisions(database, orderIds));
+    this.tickets = new Tickets(
+      (orderIds) => readDecisions(database, orderIds),
+      (orderId) => this.losses.has(orderId),
+    );
     this.losses = new LostOrders({
       readUnread: () => readUnread(kafka.admin()),
       readOrderIds: (ranges) => readOrderIds(kafka, ranges),
@@ -100,8 +103,8 @@ export class RecordedSale {
     this.tickets.clearSeconds();
   }
 
-  forgetLosses(eventId: string): void {
-    this.tickets.forget(this.losses.forget(eventId));
+  forgetLosses(isOfEvent: (eventId: string) => boolean): void {
+    this.tickets.forget(this.losses.forget(isOfEvent));
   }
 
   async checkTickets(isSelling: boolean): Promise<void> {

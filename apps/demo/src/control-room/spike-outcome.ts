@@ -1,4 +1,4 @@
-/** What became of the orders of a spike. Pure. */
+/** What became of the buyers and the orders of a spike. Pure. */
 import type { LostOrder } from '@seatlog/contracts';
 
 export interface OrderCounts {
@@ -12,6 +12,21 @@ export interface OrderCounts {
 
 const orders = (count: number, one: string, many: string): string =>
   `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
+
+export interface BuyerCounts {
+  readonly arrived: number;
+  readonly accepted: number;
+  /** Before they had an order. Null if the spike was stopped, because some buyers were then still ordering. */
+  readonly turnedAway: number | null;
+}
+
+/** Counts each buyer once. `describeOrders` goes on with those who have an accepted order. */
+export function describeBuyers({ arrived, accepted, turnedAway }: BuyerCounts): string {
+  const others = Math.max(0, arrived - accepted);
+  const first = `Of ${orders(accepted + others, 'buyer', 'buyers')}, ${orders(accepted, 'has', 'have')} an accepted order`;
+  if (turnedAway === null) return `${first}, and ${orders(others, 'has', 'have')} none.`;
+  return `${first}, ${orders(turnedAway, 'was', 'were')} turned away, and ${orders(others - turnedAway, 'has', 'have')} failed.`;
+}
 
 /** The report of a spike describes one moment and cannot see the log. This sentence replaces its verdict (L13). */
 export function describeOrders({ accepted, lost, waiting, unchecked }: OrderCounts): string {

@@ -1,5 +1,6 @@
 /** Follows the accepted orders of spikes into the database: how many get their ticket in each second, and how late. */
 import type { TicketSecond } from '@seatlog/contracts';
+import { sum } from '@seatlog/load-tests/instruments';
 import type { SpikeOrder } from './spike.ts';
 
 const HISTORY_MS = 600_000;
@@ -32,13 +33,17 @@ export class Tickets {
   /** The seconds up to this time are complete. */
   countedUntil = 0;
   readonly #read: DecisionReader;
+  readonly #isLost: (orderId: string) => boolean;
   readonly #undecided = new Map<string, FollowedOrder>();
   /** The wait of each confirmed order, by the end of its second. Seconds in which nothing could happen are missing. */
   readonly #waits = new Map<number, number[]>();
+  /** By the end of a second: the orders that waited then, and have been decided since. */
+  readonly #formerBacklog = new Map<number, number>();
   readonly #timed: TimedOrder[] = [];
 
-  constructor(read: DecisionReader) {
+  constructor(read: DecisionReader, isLost: (orderId: string) => boolean) {
     this.#read = read;
+    this.#isLost = isLost;
   }
 
   get undecided(): readonly FollowedOrder[] {
@@ -46,12 +51,17 @@ export class Tickets {
   }
 
   get seconds(): readonly TicketSecond[] {
+    const waiting = this.undecided.filter(({ orderId }) => !this.#isLost(orderId));
+    const arrivals = [...Map.groupBy(waiting, ({ acceptedAt }) => endOfSecond(acceptedAt))];
+    const stillWaitingAt = (at: number): number =>
+      sum(arrivals.map(([second, orders]) => (second <= at ? orders.length : 0)));
     return [...this.#waits]
       .filter(([at]) => at <= this.countedUntil)
       .map(([at, waits]) => ({
         at,
         confirmed: waits.length,
         waitMs: waits.length === 0 ? null : waits.reduce((max, ms) => Math.max(max, ms)),
+        backlog: (this.#formerBacklog.get(at) ?? 0) + stillWaitingAt(at),
       }))
       .sort((one, other) => one.at - other.at);
   }
@@ -73,6 +83,7 @@ export class Tickets {
 
   clearSeconds(): void {
     this.#waits.clear();
+    this.#formerBacklog.clear();
   }
 
   /**
@@ -81,9 +92,11 @@ export class Tickets {
    */
   async check(knownUntil: number, expectsTickets: boolean): Promise<readonly DecidedOrder[]> {
     const decided = this.#undecided.size === 0 ? [] : await this.#read([...this.#undecided.keys()]);
-    for (const { orderId, at, isConfirmed } of decided) {
+    for (const { orderId, at, isConfirmed, isLost } of decided) {
       const { acceptedAt = at, orderedAt = acceptedAt } = this.#undecided.get(orderId) ?? {};
       this.#undecided.delete(orderId);
+      for (let second = endOfSecond(acceptedAt); !isLost && second < at; second += 1000)
+        this.#formerBacklog.set(second, (this.#formerBacklog.get(second) ?? 0) + 1);
       if (!isConfirmed) continue;
       // A fast worker can store an order before its buyer has the response.
       const responseMs = acceptedAt - orderedAt;
@@ -95,7 +108,8 @@ export class Tickets {
     const from = Math.max(this.countedUntil, knownUntil - HISTORY_MS);
     if (expectsTickets && this.countedUntil > 0) for (let at = from; at <= knownUntil; at += 1000) this.#waitsAt(at);
     this.countedUntil = Math.max(this.countedUntil, knownUntil);
-    for (const at of this.#waits.keys()) if (at < knownUntil - HISTORY_MS) this.#waits.delete(at);
+    for (const bySecond of [this.#waits, this.#formerBacklog])
+      for (const at of bySecond.keys()) if (at < knownUntil - HISTORY_MS) bySecond.delete(at);
     return decided;
   }
 

@@ -74,7 +74,17 @@ export type ControlAction = z.infer<typeof controlActionSchema>;
 
 /** One part of the way of an order. The stages of an order add up to its time until the confirmation. */
 export interface OrderStage {
-  readonly id: 'generator' | 'arrival' | 'gate' | 'lock' | 'payment' | 'publish' | 'unknown' | 'partition' | 'worker';
+  readonly id:
+    | 'generator'
+    | 'arrival'
+    | 'gate'
+    | 'lock'
+    | 'payment'
+    | 'publish'
+    | 'unknown'
+    | 'partition'
+    | 'worker';
+   ;
   readonly name: string;
   /** The mean of the fifth of the orders around the median. */
   readonly typicalMs: number;
@@ -82,11 +92,11 @@ export interface OrderStage {
   readonly slowMs: number;
 }
 
-/** Where the orders of the last seconds spent their time. `text` has the largest stage and the hints of a load test. */
+/** Where the orders of the last seconds spent their time. */
 export interface LiveVerdict {
   readonly stages: readonly OrderStage[];
-  readonly text: string;
-  readonly isBehind: boolean;
+  readonly text?: string;
+  readonly isBehind?: boolean;
 }
 
 export interface SpikeSecond {
@@ -111,6 +121,8 @@ export interface TicketSecond {
   readonly confirmed: number;
   /** The longest time from the shop's response to the confirmation. */
   readonly waitMs: number | null;
+  /** The accepted orders that wait for a decision at its end. Lost orders do not wait. */
+  readonly backlog: number;
 }
 
 export interface WorkerGroup {
@@ -146,12 +158,15 @@ export interface ExperimentStep {
   readonly result: {
     readonly value: number;
     readonly agrees: boolean;
-    /** The longest wait for a ticket at the end of the step. */
-    readonly waitMs: number | null;
+    readonly endedAt: number;
+    /** The buyers who failed during the step. */
+    readonly failed: number;
+    /** Only with a confirmed rate: the longest wait for a ticket during the step. */
+    readonly waitMs?: number;
     /** Only in the experiment on the log: the typical time from an order to its confirmation. */
     readonly ticketMs?: number;
     /** Orders per second. */
-    readonly accepted: number | null;
+    readonly accepted?: number;
     /** At the end of the step. */
     readonly group: WorkerGroup | null;
     readonly settings: SaleSettings;
@@ -180,6 +195,7 @@ export interface Experiment {
 
 export interface SpikeStatus {
   readonly state: 'starting' | 'selling' | 'checking' | 'finished' | 'stopped' | 'failed';
+  readonly startedAt: number;
   readonly eventId: string;
   readonly rate: number;
   readonly seconds: number;
@@ -209,6 +225,7 @@ export interface ControlMark {
 export interface LostOrder {
   readonly orderId: string;
   readonly eventId: string;
+  readonly eventName: string;
   readonly acceptedAt: number;
   /** With which the shop accepted it. */
   readonly acks: Acks | null;

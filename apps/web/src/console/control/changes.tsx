@@ -42,7 +42,7 @@ export function Changes({ room }: { readonly room: ControlRoom }) {
   );
 }
 
-export function LostOrders({ room: { lost, lostCount, events } }: { readonly room: ControlRoom }) {
+export function LostOrders({ lost, lostCount }: Pick<ControlRoom, 'lost' | 'lostCount'>) {
   const [showsAll, setShowsAll] = useState(false);
   return (
     <section class={`ruled ${styles['changes']}`} aria-label="Lost orders" id="lost">
@@ -61,7 +61,7 @@ export function LostOrders({ room: { lost, lostCount, events } }: { readonly roo
               <tr key={order.orderId}>
                 <td class="quiet">{formatTime(order.acceptedAt)}</td>
                 <td>{order.acks ?? '?'}</td>
-                <td>{events.find(({ eventId }) => eventId === order.eventId)?.name ?? order.eventId}</td>
+                <td>{order.eventName}</td>
                 <td>{order.place}</td>
                 <td>{moneyOf(order)}</td>
                 <td class="quiet">

@@ -12,7 +12,7 @@ import { SpectatorMap } from '../../seat-map/spectator-map.tsx';
 import { useSubject } from '../../stream/use-subject.ts';
 import { isNarrow } from '../../theme/theme.ts';
 import { Changes, LostOrders } from './changes.tsx';
-import { headingOf, recentFailures } from './control-texts.ts';
+import { backlogOf, headingOf, ordersWait, recentFailures } from './control-texts.ts';
 import styles from './control.module.css';
 import { Dock, Faults, Settings } from './controls.tsx';
 import { ExperimentButtons, ExperimentView } from './experiments.tsx';
@@ -56,6 +56,7 @@ interface SaleProps {
 }
 
 function GuidedSale({ room, experiment, error }: SaleProps & { readonly experiment: Experiment }) {
+  const lost = room.lost.filter(({ acceptedAt }) => acceptedAt >= experiment.startedAt);
   const where = (
     <>
       <span>{TITLE}</span>
@@ -67,7 +68,7 @@ function GuidedSale({ room, experiment, error }: SaleProps & { readonly experime
       <StaleNotice error={error} />
       <ExperimentButtons room={room} />
       <ExperimentView key={experiment.startedAt} room={room} experiment={experiment} />
-      {experiment.id === 'acks' && room.lostCount > 0 && <LostOrders room={room} />}
+      {lost.length > 0 && <LostOrders lost={lost} lostCount={lost.length} />}
       {(experiment.state === 'failed' || experiment.state === 'differs') && (
         <div class="ruled">
           <Services sale={room} withBrokers />
@@ -104,7 +105,6 @@ function OwnSale({ room, error }: SaleProps) {
       <SimulatedTag simulated={settings} />
     </>
   );
-  const verdict = spike?.state === 'selling' ? spike.verdict : undefined;
   return (
     <Page
       title={TITLE}
@@ -122,13 +122,11 @@ function OwnSale({ room, error }: SaleProps) {
               <GroupPicture group={group} settings={settings} />
               <StagePicture stages={spike?.verdict?.stages} />
             </div>
-            <p class={`${styles['verdict']} ${verdict?.isBehind || recentFailures(room) > 0 ? '' : 'quiet'}`}>
-              {verdict?.text ?? 'Set a work per seat and start a spike to see what partitions and workers do.'}
-            </p>
+            <p class={`${styles['backlog']} ${ordersWait(room) ? '' : 'quiet'}`}>{backlogOf(room)}</p>
             <SaleChart room={room} />
           </div>
           <Changes room={room} />
-          <LostOrders room={room} />
+          <LostOrders lost={room.lost} lostCount={room.lostCount} />
         </div>
         <div class={styles['column']}>
           {!isNarrow.value && <Faults room={room} />}
@@ -153,9 +151,9 @@ function OwnSale({ room, error }: SaleProps) {
 
 function Health({ room, eventId }: { readonly room: ControlRoom; readonly eventId: string }) {
   const alarms = [
-    room.lag === null && 'The brokers do not respond',
+    room.lag === null && 'The lag is not known',
     recentFailures(room) > 0 && 'Requests are refused',
-    room.spike?.state === 'selling' && room.spike.verdict?.isBehind === true && 'Orders wait for the workers',
+    ordersWait(room) && 'Orders wait for the workers',
     room.attention.length > 0 && `Behind: ${room.attention.map(({ id }) => id).join(', ')}`,
   ].filter((alarm) => alarm !== false);
   return (

@@ -1,6 +1,6 @@
 import type { SpikeStatus } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
-import { headingOf, settingsAfterExperiment } from './control-texts.ts';
+import { backlogOf, headingOf, ordersWait, settingsAfterExperiment } from './control-texts.ts';
 import { effectOf } from './effect-texts.ts';
 
 const mark = { id: 1, at: 10_000, type: 'setting', text: '24 partitions', lost: null, acks: [] } as const;
@@ -8,7 +8,16 @@ const mark = { id: 1, at: 10_000, type: 'setting', text: '24 partitions', lost: 
 /** 25 seconds with 15 buyers each. */
 function historyOf(figures: (second: number) => object) {
   const seconds = Array.from({ length: 25 }, (_, n) => {
-    const usual = { offered: 15, accepted: 15, confirmed: 15, waitMs: 100, p50Ms: 9, p99Ms: 20, failures: {} };
+    const usual = {
+      offered: 15,
+      accepted: 15,
+      confirmed: 15,
+      waitMs: 100,
+      backlog: 2,
+      p50Ms: 9,
+      p99Ms: 20,
+      failures: {},
+    };
     return { at: 1000 * (n + 1), ...usual, ...figures(n) };
   });
   return { at: 25_000, seconds, tickets: seconds, marks: [] };
@@ -48,6 +57,27 @@ it('L10: names refusals in the heading until they have ended', () => {
   const room = { ...history, fault: null, spike: { state: 'selling', rate: 15 } as SpikeStatus };
   expect(headingOf(room)).toMatch(/confirm 15; 7 requests refused$/);
   expect(headingOf({ ...room, at: 40_000 })).toMatch(/confirm 15$/);
+});
+
+it('L10: says that the buyers are on their way until the first second of this spike', () => {
+  const spike = { state: 'selling', rate: 15, startedAt: 25_500 } as SpikeStatus;
+  expect(headingOf({ ...historyOf(() => ({})), fault: null, spike })).toBe('The buyers are on their way');
+});
+
+it('L13: names the failed requests beside a kill that has lost nothing', () => {
+  const history = historyOf((n) => (n === 13 ? { failures: { TIMEOUT: 9 } } : {}));
+  const marks = [{ ...mark, type: 'kill', lost: 0, acks: ['all'] } as const];
+  expect(headingOf({ ...history, marks, spike: null, fault: null })).toMatch(/no accepted order; 9 requests failed$/);
+});
+
+it.each([
+  [25, 'Peak backlog: 90 orders. Waiting now: 30.', true],
+  [18, 'Peak backlog: 90 orders. It took 9 s to drain.', false],
+  [0, 'Peak backlog: 2 orders. They were the work in progress.', false],
+])('L10: gives the peak of a backlog that lasts until second %d, and its time to drain', (end, text, isAlarm) => {
+  const history = historyOf((n) => (n < end ? { backlog: 90 - 4 * Math.abs(n - 9), waitMs: 3000 } : {}));
+  const room = { ...history, spike: { startedAt: 0 } as SpikeStatus };
+  expect([backlogOf(room), ordersWait(room)]).toEqual([text, isAlarm]);
 });
 
 it('says that the topic keeps the partitions that an experiment has added', () => {

@@ -1,11 +1,15 @@
 /** The sentences of the control room. Pure. */
 import type { Acks } from '@seatlog/view-contracts';
-import type { ControlMark, ControlRoom, LostOrder, SpikeSecond } from '@seatlog/contracts';
-import { countOf, formatMoney, formatNumber } from '../../page/formats.ts';
+import type { ControlMark, ControlRoom, LostOrder, SpikeSecond, TicketSecond } from '@seatlog/contracts';
+import { countOf, formatDuration, formatMoney, formatNumber } from '../../page/formats.ts';
 
 /** The heading tells what a kill has lost until it is this old. */
 const VERDICT_MS = 30_000;
 const ALARM_MS = 10_000;
+/** While no order waits longer than this, the backlog is only the work in progress. */
+const SHORT_WAIT_MS = 1000;
+/** A kill fails requests until the election has ended, and the hold before it does too. */
+const FAULT_REACH_MS = { before: 3500, after: 10_000 };
 /** Rates are the mean of this many seconds, in the heading and in the chart, because workers confirm in batches. */
 export const SMOOTHED_SECONDS = 4;
 
@@ -30,18 +34,52 @@ const recentMean = (values: readonly number[]): string =>
 export const recentFailures = ({ at, seconds }: Pick<ControlRoom, 'at' | 'seconds'>): number =>
   sum(seconds.filter((second) => second.at > at - ALARM_MS).map(failuresOf));
 
+const isQueueing = ({ backlog, waitMs }: TicketSecond): boolean => backlog > 0 && (waitMs ?? Infinity) > SHORT_WAIT_MS;
+
+/** A single second without a ticket can lie between two batches. */
+export function ordersWait({ at, tickets }: Pick<ControlRoom, 'at' | 'tickets'>): boolean {
+  const latest = tickets.filter((second) => second.at > at - ALARM_MS).slice(-2);
+  return latest.length === 2 && latest.every(isQueueing);
+}
+
+/** The peak backlog of the latest spike, and the time that it took to drain. */
+export function backlogOf({ spike, tickets }: Pick<ControlRoom, 'spike' | 'tickets'>): string {
+  if (spike === null) return 'Set a work per seat and start a spike to see what partitions and workers do.';
+  const own = tickets.filter(({ at }) => at > spike.startedAt);
+  const orders = Math.max(0, ...own.map(({ backlog }) => backlog));
+  const [peak, ...later] = own.slice(own.findLastIndex(({ backlog }) => backlog === orders));
+  if (peak === undefined || orders === 0) return 'No backlog so far.';
+  const text = `Peak backlog: ${countOf(orders, 'order')}.`;
+  const drained = [peak, ...later].find((second) => !isQueueing(second));
+  if (drained === peak) return `${text} They were the work in progress.`;
+  if (drained !== undefined) return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
+  return `${text} Waiting now: ${formatNumber((later.at(-1) ?? peak).backlog)}.`;
+}
+
+/** The failed requests of the seconds around a kill. */
+const failuresAround = (seconds: readonly SpikeSecond[], kill: ControlMark): number =>
+  sum(
+    seconds
+      .filter(({ at }) => at > kill.at - FAULT_REACH_MS.before && at <= kill.at + FAULT_REACH_MS.after)
+      .map(failuresOf),
+  );
+
 export function headingOf(room: Pick<ControlRoom, 'at' | 'spike' | 'seconds' | 'tickets' | 'marks' | 'fault'>): string {
-  const { spike, seconds, tickets, marks, fault } = room;
+  const { spike, tickets, marks, fault } = room;
+  const seconds = room.seconds.filter(({ at }) => at > (spike?.startedAt ?? 0));
   const last = seconds.at(-1);
   const latest = marks.at(-1);
   if (fault === 'holding') return 'The followers are held, so only the leader gets new orders';
   if (latest?.type === 'kill' && latest.lost !== null && room.at < latest.at + VERDICT_MS) {
     const loss = latest.lost === 0 ? 'no accepted order' : countOf(latest.lost, 'accepted order');
     const isBroken = latest.lost > 0 && latest.acks.includes('all');
-    return `${latest.acks.length === 0 ? 'The' : `With ${acksNames(latest.acks)}, the`} killed leader lost ${loss}${isBroken ? ', which breaks its guarantee' : ''}`;
+    const failures = failuresAround(seconds, latest);
+    const cost = failures > 0 ? `; ${countOf(failures, 'request')} failed` : '';
+    return `${latest.acks.length === 0 ? 'The' : `With ${acksNames(latest.acks)}, the`} killed leader lost ${loss}${isBroken ? ', which breaks its guarantee' : ''}${cost}`;
   }
-  if (fault === 'recovering') return 'A leader is dead, and its followers are taking over';
-  if (spike?.state === 'starting') return 'The buyers are on their way';
+  if (fault === 'recovering') return 'A leader was killed, and the brokers are recovering';
+  if (spike?.state === 'starting' || (spike?.state === 'selling' && last === undefined))
+    return 'The buyers are on their way';
   if (spike?.state === 'checking') return 'The spike is over, and its orders are being checked';
   if (spike?.state === 'selling' && last !== undefined) {
     const accepted = recentMean(seconds.map((second) => second.accepted));

@@ -125,6 +125,7 @@ function Result({ room, experiment }: ExperimentProps) {
             <th class="num">expected</th>
             <th class="num">{measured}</th>
             {time && <th class="num">{time.heading}</th>}
+            <th class="num">failed buyers</th>
           </tr>
         </thead>
         <tbody>
@@ -192,6 +193,7 @@ function StepRow({ step: { name, figure, expected, markId, result }, number, tim
         )}
       </td>
       {time && <td class="num">{typeof ms === 'number' ? formatDuration(ms) : '–'}</td>}
+      <td class={result?.failed ? 'num bad' : 'num'}>{result === null ? '–' : formatNumber(result.failed)}</td>
     </tr>
   );
 }

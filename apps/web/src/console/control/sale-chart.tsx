@@ -22,7 +22,7 @@ const smoothed = (points: readonly Point[]): readonly Point[] =>
 /** Returns the step that contains the second up to `at`. Between two steps, the workers clear their backlog at full speed. */
 function stepAt({ marks }: ControlRoom, { steps }: Experiment, at: number): ExperimentStep | undefined {
   const step = steps.findLast(({ markId }) => marks.some((mark) => mark.id === markId && mark.at <= at - 1000));
-  return at <= (step?.result?.group?.at ?? Infinity) ? step : undefined;
+  return at <= (step?.result?.endedAt ?? Infinity) ? step : undefined;
 }
 
 /** The confirmed rate that theory gives for each step. */
@@ -41,7 +41,7 @@ function pointsOf<Name extends string>(
   return all.flatMap(({ at, [name]: value }): Point[] => (typeof value === 'number' ? [[at, value]] : []));
 }
 
-/** A guided experiment has only the lanes that answer its question. */
+/** A guided experiment has only the lanes that answer its question, and the failures if there are any. */
 function lanesOf(room: ControlRoom): readonly Lane[] {
   const { seconds, lagSamples, explanations, experiment } = room;
   const isAboutRates = experiment !== null && experiment.steps.some(({ figure }) => figure === 'confirmed');
@@ -82,23 +82,6 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
     height: 52,
     series: [{ name: 'accepted, but in no log', colour: 'accent', shape: 'bars', points: pointsOf(seconds, 'lost') }],
   };
-  if (experiment?.id === 'log')
-    return [
-      { ...rates, height: 108 },
-      { ...response, unit: 'duration', height: 96 },
-      { ...wait, height: 96 },
-    ];
-  if (experiment?.id === 'acks')
-    return [
-      { ...rates, height: 84 },
-      { ...response, height: 116 },
-      { ...lost, height: 64 },
-    ];
-  if (experiment !== null)
-    return [
-      { ...rates, height: 168, series: [...rates.series, expectedOf(room, experiment)] },
-      { ...wait, height: 124 },
-    ];
   const failures: Lane = {
     title: 'Failed requests',
     height: 52,
@@ -110,6 +93,22 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
       points: seconds.map((second) => [second.at, second.failures[reason] ?? 0]),
     })),
   };
+  const anyFailures = failures.series.length > 0 ? [failures] : [];
+  if (experiment?.id === 'log')
+    return [
+      { ...rates, height: 108 },
+      { ...response, unit: 'duration', height: 96 },
+      { ...wait, height: 96 },
+      ...anyFailures,
+    ];
+  if (experiment?.id === 'acks')
+    return [{ ...rates, height: 84 }, { ...response, height: 116 }, { ...lost, height: 64 }, ...anyFailures];
+  if (experiment !== null)
+    return [
+      { ...rates, height: 168, series: [...rates.series, expectedOf(room, experiment)] },
+      { ...wait, height: 124 },
+      ...anyFailures,
+    ];
   const lag: Lane = {
     title: 'Lag (unread offsets)',
     height: 64,

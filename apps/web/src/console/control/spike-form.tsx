@@ -98,8 +98,8 @@ export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }
           onClose={() => setResetting(false)}
         >
           <p>
-            All orders of this test event are cancelled and refunded, including yours. Its lost orders are forgotten,
-            the chart is cleared, and the settings stay.
+            All orders of this test event are cancelled and refunded, including yours. Its lost orders and those of the
+            guided experiments are forgotten, the chart is cleared, and the settings stay.
           </p>
           <div class="actions">
             <button type="button" class="button main" onClick={reset}>
