@@ -84,7 +84,6 @@ export interface OrderStage {
     | 'unknown'
     | 'partition'
     | 'worker';
-   ;
   readonly name: string;
   /** The mean of the fifth of the orders around the median. */
   readonly typicalMs: number;
