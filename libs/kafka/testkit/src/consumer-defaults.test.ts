@@ -3,7 +3,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestCluster } from './index.ts';
 
 async function setUp(groupProtocol: 'classic' | 'consumer') {
-  const cluster = await createTestCluster({ clock: 'virtual', topics: [{ name: 't' }, { name: 'other' }] });
+  const cluster = await createTestCluster({
+    clock: 'virtual',
+    topics: [{ name: 't' }, { name: 'other' }],
+    brokerConfig: { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '10000' },
+  });
   const client = createClient({ ...cluster.clientOptions, allowAutoTopicCreation: false });
   onTestFinished(async () => {
     await cluster.waitFor(client.close());
@@ -32,11 +36,11 @@ async function setUp(groupProtocol: 'classic' | 'consumer') {
     return values;
   };
   await send('t', 0, 'before the group');
-  expect(await consume({}, () => send('t', 0, 'first'))).toEqual(['first']);
+  expect(await consume({}, () => send('t', 0, 'first'))).toEqual(['before the group', 'first']);
   return { cluster, client, admin: client.admin(), send, consume };
 }
 
-describe.each(['classic', 'consumer'] as const)('a %s group that has begun at the end', (protocol) => {
+describe.each(['classic', 'consumer'] as const)('a %s group', (protocol) => {
   it.each([
     [{}, ['a', 'b']],
     [{ autoOffsetReset: 'latest' }, []],
@@ -51,6 +55,14 @@ describe.each(['classic', 'consumer'] as const)('a %s group that has begun at th
     const { send, consume } = await setUp(protocol);
     await send('other', 0, 'a');
     expect(await consume({ topics: ['other'] })).toEqual(['a']);
+  });
+
+  it('skips nothing after the broker has deleted its offsets', async () => {
+    const { cluster, admin, send, consume } = await setUp(protocol);
+    await cluster.advance(180_000);
+    expect(await cluster.waitFor(admin.fetchOffsets('g'))).toEqual([]);
+    await send('t', 0, 'while stopped');
+    expect(await consume()).toEqual(['before the group', 'first', 'while stopped']);
   });
 
   it('continues with the oldest record after retention has overtaken it', async () => {
@@ -87,51 +99,13 @@ describe.each(['classic', 'consumer'] as const)('a %s group that has begun at th
   });
 });
 
-describe.each(['classic', 'consumer'] as const)('a new %s group whose members commit by hand', (groupProtocol) => {
-  async function setUpMembers() {
-    const cluster = await createTestCluster({ clock: 'virtual', topics: [{ name: 't', partitions: 2 }] });
-    const client = createClient(cluster.clientOptions);
-    onTestFinished(async () => {
-      await cluster.waitFor(client.close());
-      await cluster[Symbol.asyncDispose]();
-    });
-    const send = (partition: number, value: string) =>
-      cluster.waitFor(client.producer().send({ topic: 't', partition, value }));
-    const consume = async (members: number, meanwhile?: () => Promise<unknown>) => {
-      const values: string[] = [];
-      const consumers = Array.from({ length: members }, () =>
-        client.consumer({ groupId: 'g', groupProtocol, topics: ['t'] }),
-      );
-      const loops = consumers.map(async (consumer) => {
-        for await (const batch of consumer.batches()) {
-          values.push(...batch.records.map(({ value }) => Buffer.from(value ?? []).toString()));
-          await batch.commit();
-        }
-      });
-      await cluster.advance(30_000);
-      await meanwhile?.();
-      await cluster.advance(15_000);
-      await cluster.waitFor(Promise.all([...consumers.map((consumer) => consumer.close()), ...loops]));
-      return values;
-    };
-    for (const partition of [0, 1]) await send(partition, 'before the group');
-    return { send, consume };
-  }
-
-  it.each([1, 2])(
-    'continues where it has begun in a partition without new records, with %i members',
-    async (members) => {
-      const { send, consume } = await setUpMembers();
-      expect(await consume(members, () => send(0, 'first'))).toEqual(['first']);
-      await send(1, 'while stopped');
-      expect(await consume(members)).toEqual(['while stopped']);
-    },
-  );
-
-  it('stays new until a member commits', async () => {
-    const { send, consume } = await setUpMembers();
-    await consume(1);
-    await send(1, 'while stopped');
-    expect(await consume(1)).toEqual([]);
-  });
+it('starts a consumer without a group at the end', async () => {
+  const { cluster, client, send } = await setUp('classic');
+  const consumer = client.consumer();
+  consumer.assign([{ topic: 't', partition: 0 }]);
+  const first = consumer.batches()[Symbol.asyncIterator]().next();
+  await cluster.advance(1000);
+  await send('t', 0, 'new');
+  expect((await cluster.waitFor(first)).value.records).toMatchObject([{ offset: 2 }]);
+  await cluster.waitFor(consumer.close({ timeoutMs: 0 }));
 });

@@ -40,8 +40,8 @@ export interface ConsumerSettings extends Omit<WithDefaults<UntypedOptions, type
   /** Whether all assignors are cooperative, so that members keep their partitions during a rebalance. */
   readonly cooperative: boolean;
   readonly readCommitted: boolean;
-  /** Replaces `autoOffsetReset` at the start of a consumer that has no group, or whose group has no offsets. */
-  readonly firstOffsetReset: OffsetReset;
+  /** Where a consumer without a group starts. */
+  readonly startWithoutGroup: OffsetReset;
   /** Whether a fetch may wait longer than `fetchMaxWaitMs`, because that delays no record. */
   readonly allowsLongPolls: boolean;
 }
@@ -90,7 +90,7 @@ export function consumerSettings(options: UntypedOptions): ConsumerSettings {
     assignors,
     cooperative: assignors.every((assignor) => assignor.cooperative),
     readCommitted: complete.isolationLevel === 'read_committed',
-    firstOffsetReset: options.autoOffsetReset ?? 'latest',
+    startWithoutGroup: options.autoOffsetReset ?? 'latest',
     allowsLongPolls: options.fetchMaxWaitMs === undefined && complete.fetchMinBytes <= 1,
   });
 }

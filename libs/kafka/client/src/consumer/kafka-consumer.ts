@@ -90,7 +90,6 @@ export class KafkaConsumer implements Consumer {
     this.#progress = new ProgressMonitor(ports.clock, settings.stallTimeoutMs ?? settings.maxPollIntervalMs);
     this.#commits = new OffsetCommits(cluster, settings, {
       send: (offsets, readers) => this.#sendCommit(offsets, readers),
-      isNewGroup: async (deadline) => (await offsets?.isNewGroup({ deadline })) ?? true,
       onError: (error) => void (this.#lastError = error),
     });
     this.#fetcher = new Fetcher(cluster, settings, `${purpose}-fetch`, {
@@ -504,7 +503,7 @@ export class KafkaConsumer implements Consumer {
     return new PartitionReader(source, start, this.#settings.maxPartitionFetchBytes, this.#settings);
   }
 
-  #startingPoint(offset?: number | 'earliest' | 'latest', to = this.#settings.firstOffsetReset): StartPosition {
+  #startingPoint(offset?: number | 'earliest' | 'latest', to = this.#settings.startWithoutGroup): StartPosition {
     if (offset === 'earliest' || offset === 'latest') return { type: 'reset', to: offset, isRequested: true };
     if (offset !== undefined) return offsetPosition(offset);
     return this.#committer === null ? { type: 'reset', to } : { type: 'committed' };

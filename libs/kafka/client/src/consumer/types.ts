@@ -133,8 +133,8 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
    * Where to start if there is no committed offset or it is out of range. `none` fails the consumer instead. `latest`
    * skips the records of a new partition that were written before the consumer found it.
    *
-   * By default, a consumer starts at the end if it has no group, or if its group has no committed offset at all. In
-   * every other case it continues with the oldest record, so that it skips none.
+   * By default, a consumer without a group starts at the end. In every other case the consumer takes the oldest record,
+   * so that it skips none.
    *
    * A committed offset can come from a newer leader than the one that calls it out of range. The consumer then asks all
    * brokers for that leader first. It waits about `requestTimeoutMs` for a broker that does not respond.

@@ -20,7 +20,6 @@ function consumerWith(options: object) {
     consumerSettings({ groupId: 'g', topics: ['t'], ...options }),
     {
       onError: (error) => void reported.push(error),
-      isNewGroup: async () => false,
       async send([first]) {
         commits.push(`${first?.offset} at ${time.monotonic() - begin}`);
         await new Promise<void>((resolve) => void time.schedule(100, resolve));

@@ -5,8 +5,6 @@
  * - With automatic commits, the offsets after processed records, the targets of seeks, and a start at the end of the log.
  * - In any case, the position after markers and aborted records if all records before them are committed. The loop gets
  *   no batch for them, so it could not commit them itself.
- * - Without `autoOffsetReset`, the ends at which a new group has started, once the group has any offset. The next owner
- *   would otherwise read those partitions from the beginning.
  *
  * A background commit never overlaps with another commit, because its retry could overwrite a later offset.
  */
@@ -26,7 +24,6 @@ const COMMIT_DELAY_MS = 1000;
 export interface CommitPort {
   /** `readers` have read the records before the offsets. */
   send(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void>;
-  isNewGroup(deadline: number): Promise<boolean>;
   onError(error: KafkaClientError): void;
 }
 
@@ -35,9 +32,6 @@ export class OffsetCommits {
   readonly #port: CommitPort;
   readonly #shortDelayMs: number;
   readonly #due = new Map<PartitionReader, OffsetToCommit>();
-  /** The ends at which a new group has started. They are not due before it has an offset, so that it stays new until then. */
-  readonly #starts = new Map<PartitionReader, OffsetToCommit>();
-  readonly #keepsStarts: boolean;
   readonly #inFlight = new Set<Promise<void>>();
   #delayMs: number;
   #isAutomatic: boolean;
@@ -49,7 +43,6 @@ export class OffsetCommits {
   constructor(cluster: Cluster, settings: ConsumerSettings, port: CommitPort) {
     this.#cluster = cluster;
     this.#port = port;
-    this.#keepsStarts = settings.firstOffsetReset !== settings.autoOffsetReset;
     // Processed records must be committed before a handler that hangs costs the membership.
     this.#shortDelayMs = Math.min(COMMIT_DELAY_MS, settings.maxPollIntervalMs / 2);
     this.#delayMs = settings.autoCommitIntervalMs ?? this.#shortDelayMs;
@@ -78,7 +71,6 @@ export class OffsetCommits {
   /** A seek past unprocessed records of the batch in progress counts only when the batch has ended without an error. */
   onSeek(reader: PartitionReader, inProgress: TakenBatch | undefined): void {
     const offset = reader.lastSeek?.offset ?? null;
-    this.#starts.delete(reader);
     if (!this.#isAutomatic || offset === null) this.#due.delete(reader);
     else if (inProgress === undefined || offset <= inProgress.firstOffset) this.#setDue(reader, at(reader, offset));
     else if (inProgress.processedCount !== null) this.onProgress(inProgress);
@@ -87,7 +79,6 @@ export class OffsetCommits {
   /** Without this commit, the next owner would start at a later end, and skip the records in between (K13). */
   onResetToEnd(reader: PartitionReader, offset: number): void {
     if (this.#isAutomatic) this.#setDue(reader, at(reader, offset));
-    else if (this.#keepsStarts) this.#starts.set(reader, at(reader, offset));
   }
 
   /** Makes the position due if only markers and aborted records lie between it and the committed or due offset. */
@@ -102,7 +93,6 @@ export class OffsetCommits {
   /** Commits at the request of the application. */
   async commit(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void> {
     this.#ownsOffsets = true;
-    for (const reader of readers) this.#starts.delete(reader);
     const send = (): Promise<void> => this.#send(offsets, readers);
     const commit = this.#background === null ? send() : this.#background.then(send);
     this.#inFlight.add(commit);
@@ -122,7 +112,6 @@ export class OffsetCommits {
 
   onCommitted(reader: PartitionReader, offset: number): void {
     reader.committedOffset = offset;
-    this.#makeStartsDue();
     this.skipGap(reader);
   }
 
@@ -130,8 +119,6 @@ export class OffsetCommits {
   flush(): Promise<void> {
     const flush = Promise.allSettled([this.#background, ...this.#inFlight]).then(async () => {
       try {
-        // Another member may have made the group's first commit.
-        if (this.#ownsOffsets && this.#starts.size > 0 && !(await this.#isNewGroup())) this.#makeStartsDue();
         if (this.#due.size > 0) await this.#send([...this.#due.values()], [...this.#due.keys()]);
       } catch (error) {
         if (error instanceof KafkaClientError) this.#port.onError(error);
@@ -145,7 +132,6 @@ export class OffsetCommits {
 
   forget(reader: PartitionReader): void {
     this.#due.delete(reader);
-    this.#starts.delete(reader);
   }
 
   /** Call it after all readers are forgotten. */
@@ -178,16 +164,6 @@ export class OffsetCommits {
     }
     clearDue();
     for (const { reader, offset } of commits) this.onCommitted(reader, offset);
-  }
-
-  #isNewGroup(): Promise<boolean> {
-    const { ports, requestTimeoutMs } = this.#cluster.settings;
-    return this.#port.isNewGroup(ports.clock.monotonic() + requestTimeoutMs);
-  }
-
-  #makeStartsDue(): void {
-    for (const [reader, start] of this.#starts) if (!this.#due.has(reader)) this.#setDue(reader, start);
-    this.#starts.clear();
   }
 
   #setDue(reader: PartitionReader, offset: OffsetToCommit): void {

@@ -114,8 +114,6 @@ export class OffsetFetcher {
     const seekCount = readers.map((reader) => reader.seekCount);
     const stored = (await this.#offsets?.fetch(readers, this.#limit(), true)) ?? [];
     const storedByKey = new Map(stored.map((result) => [partitionKey(result), result]));
-    const { autoOffsetReset, firstOffsetReset } = this.#settings;
-    const isFirst = firstOffsetReset !== autoOffsetReset && (await this.#offsets?.isNewGroup(this.#limit()));
     readers.forEach((reader, index) => {
       // Ignore the result if there was a seek in the meantime.
       if (reader.seekCount !== seekCount[index]) return;
@@ -127,7 +125,7 @@ export class OffsetFetcher {
         // The first transaction was aborted. A reset could skip its records.
         reader.seek({ type: 'offset', offset: reader.firstTakenOffset, leaderEpoch: -1 });
       } else {
-        reader.seek({ type: 'reset', to: isFirst ? firstOffsetReset : autoOffsetReset });
+        reader.seek({ type: 'reset', to: this.#settings.autoOffsetReset });
       }
     });
   }

@@ -46,8 +46,6 @@ export class GroupOffsets {
   readonly #coordinator: Coordinator;
   readonly #groupId: string;
   readonly #purpose: string;
-  /** Stays true when a topic is deleted with its offsets, because the group must not skip records of its successor. */
-  #hasHadOffsets = false;
 
   constructor(coordinator: Coordinator, groupId: string, purpose: string) {
     this.#coordinator = coordinator;
@@ -78,7 +76,6 @@ export class GroupOffsets {
           this.#throwIfError(errorCode, `the offset of ${name}-${partitionIndex} cannot be committed`);
         }
       }
-      this.#hasHadOffsets = true;
     };
     return this.#coordinator.retry(this.#purpose, limit, attempt, canRetry);
   }
@@ -96,16 +93,8 @@ export class GroupOffsets {
       const { errorCode, topics } = response.groups[0] ?? response;
       const codes = [errorCode, ...topics.flatMap((topic) => topic.partitions.map((partition) => partition.errorCode))];
       for (const code of codes) this.#throwIfError(code, 'committed offsets cannot be fetched');
-      const offsets = fetchedOffsets(topics);
-      this.#hasHadOffsets ||= offsets.some(({ offset }) => offset >= 0);
-      return offsets;
+      return fetchedOffsets(topics);
     });
-  }
-
-  /** Returns whether the group has no offset of any partition. Asks the coordinator only if none has been seen. */
-  async isNewGroup(limit: TimeLimit): Promise<boolean> {
-    if (!this.#hasHadOffsets) await this.fetch(null, limit);
-    return !this.#hasHadOffsets;
   }
 
   async #commitInTransaction(
