@@ -69,7 +69,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       'auto.offset.reset': options.fromBeginning && 'earliest',
     });
     const settings: ConsumerOptions = {
-      ...((isBounded || range.start !== undefined) && { autoOffsetReset: 'earliest' }),
+      autoOffsetReset: isBounded || range.start !== undefined ? 'earliest' : 'latest',
       ...consumerOptions(properties),
     };
     const commits = settings.groupId !== undefined && isAutoCommitEnabled(properties);
@@ -80,7 +80,8 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
     const { start, end } = await resolveRange(client, partitions, range, settings, signal);
     const open = settings.groupId === undefined || options.partition !== undefined ? assign : subscribe;
     const consumer = open(client, settings, partitions, start);
-    if (!quiet && !commits && range.start === undefined && (settings.autoOffsetReset ?? 'latest') === 'latest') {
+    const startsAtEnd = range.start === undefined && settings.autoOffsetReset === 'latest';
+    if (!quiet && !commits && startsAtEnd) {
       context.note('Waiting for new records. Add --from-beginning to read the existing ones.');
     }
 
@@ -89,6 +90,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       signal,
       maxRecords: options.maxMessages,
       idleMs: options.timeoutMs,
+      commitsStart: commits && startsAtEnd && !isBounded,
       ends: isBounded ? partitions.map((partition) => ({ ...partition, offset: end(partition) })) : undefined,
     };
     for await (const { records, offsets } of readRecords(consumer, limits)) {

@@ -105,6 +105,25 @@ describe('consume', () => {
     expect(await ok('consume seats -o -5 -e -G readers')).toBe('a\nb\nc\naborted\n');
   });
 
+  it('starts a partition without an offset at its end, and continues there in the next run', async () => {
+    const { cluster, ok, run } = await withBroker();
+    await using client = createClient(cluster.clientOptions);
+    await ok('topics create other');
+    await ok('produce other', 'a\n');
+    await ok('consume other -G g -e');
+    await ok('produce seats', 'old\n');
+    const offsets = async () => (await client.admin().fetchOffsets('g')).filter(({ topic }) => topic === 'seats');
+    const stop = new AbortController();
+    const first = run('consume seats -G g', { signal: stop.signal });
+    await expect.poll(offsets).toMatchObject([{ offset: 1 }]);
+    stop.abort();
+    expect((await first).stdout).toBe('');
+
+    await ok('produce seats', 'x\ny\nz\n');
+    expect(await ok('consume seats -G g -c 2')).toBe('x\ny\n');
+    expect(await ok('consume seats -G g -c 1')).toBe('z\n');
+  });
+
   it('rejects unknown topics and partitions, and creates none', async () => {
     const { ok, run } = await withBroker();
     expect((await run('consume seets')).stderr).toContain('seatlog topics list');
