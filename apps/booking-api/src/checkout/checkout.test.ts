@@ -294,6 +294,7 @@ describe('POST /events/:id/reservations', () => {
     ['a duplicate seat', { seats: [seat(1), seat(1)] }, 'each seat may appear only once'],
     ['an invalid seat id', { seats: ['A-1'] }, 'seats.0'],
     ['a user id with spaces', { userId: 'a b' }, 'userId'],
+    ['an e-mail address as user id', { userId: 'ann@example.org', buyer: 'ann' }, 'userId'],
     ['a card token with a line feed', { cardToken: 'tok\nok' }, 'payment.cardToken'],
     ['no payment', { body: { userId: 'ann', seats: [seat(1)] } }, 'payment'],
     ['a negative total', { expectedTotal: -1 }, 'expectedTotal'],

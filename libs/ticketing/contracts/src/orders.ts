@@ -36,6 +36,7 @@ export const reservationRequestSchema = z
     userId: z
       .string()
       .trim()
+      .regex(/^[^@]*$/, 'must not be an e-mail address, because nothing can erase it from the log; send that as email')
       .check(...(userIdSchema.def.checks as z.core.$ZodCheck<string>[])),
     ...contactFields,
     ...orderDetailFields,

@@ -13,12 +13,13 @@ const epochSchema = z.int().positive();
 const instantSchema = z.int().nonnegative();
 
 // No spaces, control characters or `|`, because Redis values contain user ids and use `|` as a separator.
+// Stored records can have an `@`, which the API refuses in a new order.
 export const userIdSchema = z
   .string()
   .max(MAX_USER_ID_LENGTH)
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9._@+-]*$/,
-    'only A-Z, a-z, 0-9 and . _ @ + - are allowed (no spaces or accents), starting with a letter or digit',
+    'only A-Z, a-z, 0-9 and . _ + - are allowed (no spaces or accents), starting with a letter or digit',
   );
 
 export const paymentReferenceSchema = z
