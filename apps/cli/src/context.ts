@@ -1,6 +1,13 @@
 import type { Readable, Writable } from 'node:stream';
 import { type Admin, type ClientOptions, createClient, type KafkaClient } from '@seatlog/kafka-client';
-import { readTextFile, terminalLines, terminalText, trimSpaces } from '@seatlog/runtime';
+import {
+  describeHiddenLines,
+  isPrintableName,
+  readTextFile,
+  terminalLines,
+  terminalText,
+  trimSpaces,
+} from '@seatlog/runtime';
 import { parseLines } from 'dot-properties';
 import type { KeyValue } from './arguments.ts';
 import { clientOptions, isKnownProperty, type Properties, PROPERTY_NAMES } from './client-properties.ts';
@@ -120,9 +127,13 @@ export class Context implements AsyncDisposable {
     const { bootstrapServer, commandConfig, commandProperty = [], timeout } = this.#options();
     const file = new Map(commandConfig === undefined ? [] : readPropertiesFile(commandConfig));
     // Files are shared with other clients, so only an unknown name on the command line is an error.
+    const unknown = [...file.keys()].filter((name) => !isKnownProperty(name));
+    const printable = unknown.filter(isPrintableName);
+    for (const name of printable) this.note(`warning: ignoring ${name} in ${commandConfig}`);
+    if (unknown.length > printable.length)
+      this.note(`warning: in ${commandConfig}, ${describeHiddenLines(unknown.length - printable.length)}`);
     for (const [name, value] of file) {
-      if (!isKnownProperty(name)) this.note(`warning: ignoring ${name} in ${commandConfig}`);
-      else if (/\.(?:id|rack)$/.test(name) && /\s#|^["'“]/.test(value)) {
+      if (isKnownProperty(name) && /\.(?:id|rack)$/.test(name) && /\s#|^["'“]/.test(value)) {
         this.note(`warning: quotes and comments are part of the value of ${name} in ${commandConfig}`);
       }
     }

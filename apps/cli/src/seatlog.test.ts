@@ -92,6 +92,24 @@ it('prefers flags to -X, -X to a file, and a file to the environment', async () 
   expect((await run(`topics list -b ${cluster.bootstrapServers} -X bootstrap.servers=127.0.0.1:1`)).code).toBe(0);
 });
 
+it.each([
+  ['ssl.keystore.key', '\n', '3 lines have no known name'],
+  ['ssl.keystore.location', '\\n\\\n', 'ssl.keystore.location has the text of a file'],
+])('prints no line of a key that is pasted as %s', async (name, lineEnd, expected) => {
+  const { run } = await withBroker();
+  const file = join(folderOfTest(), 'client.properties');
+  const key = [
+    '-----BEGIN PRIVATE KEY-----',
+    'MIIEvwIBADANBgkqhkiG9w0B/secret+1',
+    'secret==',
+    '-----END PRIVATE KEY-----',
+  ];
+  writeFileSync(file, `security.protocol=SSL\n${name}=${key.join(lineEnd)}`);
+  const { stderr } = await run(`topics list -F ${file}`);
+  expect(stderr).toContain(expected);
+  expect(stderr).not.toContain('secret');
+});
+
 it('prints JSON and YAML', async () => {
   const { ok } = await withBroker();
   expect(JSON.parse(await ok('topics list seats --format json'))).toEqual({

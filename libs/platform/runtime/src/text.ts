@@ -12,6 +12,7 @@ export { FileContentError, InputError, inputAt, invalidValue, quoted } from './t
 export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';
 export { type Bounds, parseBoolean, parseChoice, parseInteger, parseLong, parseNumber } from './text/numbers.ts';
+export { describeHiddenLines, isPrintableName } from './text/property-names.ts';
 export { formatSize, parseDate, parseDuration, parseSize } from './text/quantities.ts';
 export { bareValue, trimSpaces } from './text/spaces.ts';
 export { terminalLines, terminalText } from './text/terminal-text.ts';

@@ -1,4 +1,4 @@
-import { InputError, quoted, readTextFile, trimSpaces } from '@seatlog/runtime';
+import { InputError, isPrintableName, quoted, readTextFile, trimSpaces } from '@seatlog/runtime';
 import { parseLines } from 'dot-properties';
 import { brokerDefinitions } from './definitions.ts';
 import { settingName } from './environment.ts';
@@ -20,6 +20,7 @@ export function readConfigFile(path: string): ReadonlyMap<string, string> {
     throw new InputError('INVALID_LINE', `${path}: ${quoted(name)} is not the name of a config`, `write ${meant}`);
   }
   if (names.length === 0 || names.some((name) => isKnown(name) || name.startsWith('listener.name.'))) return properties;
-  const problem = `${path} has no config of a broker; it begins with ${quoted(names[0] ?? '')}`;
+  const name = names.find(isPrintableName);
+  const problem = `${path} has no config of a broker${name === undefined ? '' : `; it has ${quoted(name)}`}`;
   throw new InputError('INVALID_LINE', problem, 'pass a file such as server.properties');
 }

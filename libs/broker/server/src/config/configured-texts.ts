@@ -30,6 +30,9 @@ function canonicalText(name: string, spelled: string, definition?: ConfigDefinit
   // Quotes can be part of a password.
   const text = name.endsWith('.password') ? trimSpaces(spelled) : bareValue(spelled);
   if (definition === undefined) return text;
+  // The value of any other config can appear in a message, and in the response to DescribeConfigs.
+  if (definition.type !== 'password' && text.includes('PRIVATE KEY-----'))
+    throw new ConfigError(name, 'has a private key as its value; put that into ssl.keystore.key');
   if (text === '' && definition.defaultText === null) return null;
   const parsed = definition.parse(text, true);
   if ('problem' in parsed) throw new ConfigError(name, parsed.problem);

@@ -3,6 +3,7 @@
  * take precedence. An unknown key causes a warning that suggests the closest known name. Invalid values and
  * inconsistent configs throw a `ConfigError` that names the key.
  */
+import { describeHiddenLines, isPrintableName } from '@seatlog/runtime';
 import { type BrokerConfig, type ConfigEntry, ConfigSource, ConfigTypeCode, listedSynonyms } from './broker-config.ts';
 import { votersFromBootstrapServers } from './bootstrap-servers.ts';
 import { type ConfigSources, configuredTexts } from './configured-texts.ts';
@@ -36,7 +37,7 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const warnings = [
     ...(sources.file?.size === 0 ? ['The configuration file sets no config.'] : []),
     ...commentWarnings(sources.file),
-    ...unknownConfigWarnings(configured, values),
+    ...unknownConfigWarnings(configured, values, sources.file),
     ...relationWarnings(values),
   ];
   return { config: freezeConfig(values, configured), warnings };
@@ -62,18 +63,24 @@ function commentWarnings(file: ConfigSources['file']): string[] {
     .map(([name]) => `The # in ${name} is part of its value. A comment needs a line of its own.`);
 }
 
-function unknownConfigWarnings(configured: ReadonlyMap<string, string>, values: BrokerConfigValues): string[] {
+function unknownConfigWarnings(
+  configured: ReadonlyMap<string, string>,
+  values: BrokerConfigValues,
+  file: ConfigSources['file'],
+): string[] {
   const listenerNames = [
     ...nodeRoles(values).clientListeners.map(({ name }) => name),
     ...values['controller.listener.names'],
   ];
   const warnings: string[] = [];
+  let hidden = 0;
   for (const name of configured.keys()) {
     if (Object.hasOwn(brokerDefinitions, name) || hasNoEffect(name) || isListenerConfig(name, listenerNames)) continue;
     const nearest = nearestName(name, configNames);
-    warnings.push(`Unknown config ${name} is ignored.${nearest === null ? '' : ` Did you mean ${nearest}?`}`);
+    if (nearest === null && file?.has(name) && !isPrintableName(name)) hidden += 1;
+    else warnings.push(`Unknown config ${name} is ignored.${nearest === null ? '' : ` Did you mean ${nearest}?`}`);
   }
-  return warnings;
+  return hidden === 0 ? warnings : [...warnings, `In the configuration file, ${describeHiddenLines(hidden)}`];
 }
 
 function freezeConfig(values: BrokerConfigValues, configured: ReadonlyMap<string, string>): BrokerConfig {

@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
@@ -15,6 +16,28 @@ function fromFile(content: string | Uint8Array) {
   writeFileSync(join(folder, 'server.properties'), content);
   return loadConfig({ file: readConfigFile(join(folder, 'server.properties')) });
 }
+
+describe('a private key', () => {
+  const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs8', format: 'pem' });
+  const lines = key.trim().split('\n').slice(1, -1);
+  const messagesOf = (content: string) => {
+    try {
+      return fromFile(content).warnings.join('\n');
+    } catch (error) {
+      return String(error);
+    }
+  };
+
+  it.each([
+    ['without backslashes', `node.id=1\nssl.keystore.key=${key}`, `${lines.length + 1} lines have no known name`],
+    ['as the whole file', lines.join('\n'), 'has no config of a broker'],
+    ['as a path', `ssl.keystore.location=${key.trim().replaceAll('\n', '\\n\\\n')}`, 'has a private key'],
+  ])('is not repeated if it is pasted %s', (_, content, expected) => {
+    const messages = messagesOf(content);
+    expect(messages).toContain(expected);
+    expect(lines.filter((line) => line.length > 20 && messages.includes(line.slice(0, 20)))).toEqual([]);
+  });
+});
 
 describe('variables', () => {
   it("are read with spaces, quotes and other spellings, and described in Kafka's", () => {

@@ -125,6 +125,7 @@ export class ListenerConfig {
   }
 
   #readPemFile(name: ListenerConfigName, path: string): string {
+    if (path.includes('-----BEGIN')) throw this.invalid(name, 'must be the path of a file, and not its text');
     try {
       return readTextFile(path);
     } catch (error) {

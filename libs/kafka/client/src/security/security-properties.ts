@@ -132,6 +132,8 @@ class SecurityProperties {
 
   #file(name: string): Buffer | undefined {
     const path = this.#text(name);
+    // The error of the file system would repeat the text, which can be a private key.
+    if (path?.includes('-----BEGIN')) throw this.#invalid(name, 'has the text of a file', 'give its path');
     try {
       return path === undefined ? undefined : readFile(path);
     } catch (error) {
