@@ -144,6 +144,12 @@ describe('the HTTP server', () => {
     await expect.poll(commit).toBe(ErrorCode.NONE);
     const metrics = await fetch(`http://127.0.0.1:${broker.broker.http?.port}/metrics`);
     expect(await metrics.text()).toContain('kafka_consumergroup_lag{consumergroup="g",topic="read",partition="0"} 2\n');
+    await client.request(apis.deleteRecords, 1, {
+      topics: [{ name: 'read', partitions: [{ partitionIndex: 0, offset: 3 }] }],
+      timeoutMs: 60_000,
+    });
+    const later = await fetch(`http://127.0.0.1:${broker.broker.http?.port}/metrics`);
+    expect(await later.text()).toContain('kafka_consumergroup_lag{consumergroup="g",topic="read",partition="0"} 0\n');
   });
 
   it('serves health, metrics and state', async () => {

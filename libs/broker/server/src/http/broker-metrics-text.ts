@@ -152,11 +152,17 @@ function writeGroups(text: PrometheusText, { groups, replicas }: BrokerServices)
     for (const { topic, partition, offset } of group.committed) {
       const labels = { consumergroup: group.groupId, topic, partition };
       offsets.push({ labels, value: offset });
-      const end = replicas.partition(topic, partition)?.highWatermark;
-      if (end !== undefined) lags.push({ labels, value: Math.max(0, end - offset) });
+      const replica = replicas.partition(topic, partition);
+      if (replica === undefined) continue;
+      // Records that retention has deleted are no lag.
+      lags.push({ labels, value: Math.max(0, replica.highWatermark - Math.max(offset, replica.logStartOffset)) });
     }
   }
   text.gauge('kafka_consumergroup_members', 'Number of members in the group.', members);
   text.gauge('kafka_consumergroup_current_offset', 'Committed offset.', offsets);
-  text.gauge('kafka_consumergroup_lag', 'Number of records between the committed offset and the high watermark.', lags);
+  text.gauge(
+    'kafka_consumergroup_lag',
+    'Number of stored records between the committed offset and the high watermark.',
+    lags,
+  );
 }
