@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { audit, type AuditFigures, type AuditReport } from './audit.ts';
 import type { AuditedShop } from './collect/collect-facts.ts';
 import { collectWhenIdle, countOrderRecords, IDLE_TIMEOUT_MS } from './collect/idle.ts';
+import { ScopeRecords } from './collect/scope-records.ts';
 import { planScopes, type ScopeOptions } from './collect/scopes.ts';
 import type { AuditFacts } from './facts.ts';
 import { lastingViolations, type Reading } from './lasting-violations.ts';
@@ -19,7 +20,9 @@ export interface ShopAuditOptions extends Omit<ScopeOptions, 'expectedIds'> {
 export async function auditShop(shop: AuditedShop, options: ShopAuditOptions = {}): Promise<AuditReport> {
   const { journal = null, timeoutMs = IDLE_TIMEOUT_MS, ...scopeOptions } = options;
   const expectedIds = (journal ?? []).map(({ eventId }) => eventId);
-  const scopes = (await planScopes(shop.databaseUrl, { ...scopeOptions, expectedIds })) ?? [undefined];
+  const planned = await planScopes(shop.databaseUrl, { ...scopeOptions, expectedIds });
+  using records = planned !== null && planned.length > 1 ? new ScopeRecords(planned) : undefined;
+  const scopes = planned?.map((scope) => ({ ...scope, records })) ?? [undefined];
   const reports: AuditReport[] = [];
   let waitMs = timeoutMs;
   const recordsAtStart = await countOrderRecords(shop.brokers);

@@ -3,13 +3,14 @@ import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type BrokerServer, startBroker } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { createTicketingTopics } from '@seatlog/provisioning';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { audit } from '../audit.ts';
 import type { AuditFacts, Logged } from '../facts.ts';
 import type { Rule } from '../violation.ts';
 import { factsOf, type Sale } from '../testing/sale.ts';
 import { collectLags } from './lag-facts.ts';
 import { collectLog } from './log-facts.ts';
+import { ScopeRecords } from './scope-records.ts';
 
 const order = (buyer: number, seats: readonly number[]) =>
   ({ type: 'buy', buyer, seats, ignoresLocks: false, repeated: false }) as const;
@@ -124,6 +125,37 @@ describe('facts from the log of a broker', () => {
     expect(facts.log.reservationEvents).toHaveLength(sampleFacts.log.reservationEvents.length);
     expect(facts.log.deadLetters).toMatchObject([{ value: 'reservation-events-5@0' }]);
     expect(found({ ...facts, lags: await collectLags(client) })).toEqual(['dead-letter', 'lag']);
+  });
+
+  it('are the same for each scope if the log is read only once, and have what is written in between', async () => {
+    const ofEvent = (eventId: string) =>
+      sampleFacts.log.reservationEvents.map((logged) => ({ ...logged, value: { ...logged.value, eventId } }));
+    const scopes = ['a', 'b'].map((id) => ({ eventIds: [id], since: 0, references: [] }));
+    await publish([...ofEvent('a'), ...ofEvent('b'), ...ofEvent('not-audited')]);
+    await client.producer().send({ topic: reservationEvents.name, key: null, value: 'garbage', partition: 5 });
+    using records = new ScopeRecords(scopes);
+    const sorted = async (scope: Parameters<typeof collectLog>[1]) =>
+      (await collectLog(client, scope)).reservationEvents.toSorted(
+        (a, b) => a.partition - b.partition || a.offset - b.offset,
+      );
+    expect(await sorted({ ...scopes[0]!, records })).toEqual(await sorted(scopes[0]));
+
+    const [late] = ofEvent('b');
+    const { partition, offset } = await client
+      .producer()
+      .send({ topic: reservationEvents, key: late!.value.seatId, value: late!.value });
+    const expected = await sorted(scopes[1]);
+    expect(expected).toHaveLength(ofEvent('b').length + 1);
+    const open = client.consumer.bind(client);
+    const assigned: unknown[] = [];
+    using _ = vi.spyOn(client, 'consumer').mockImplementation((options) => {
+      const consumer = open(options);
+      const assign = consumer.assign.bind(consumer);
+      consumer.assign = (partitions) => (assigned.push(...partitions), assign(partitions));
+      return consumer;
+    });
+    expect(await sorted({ ...scopes[1]!, records })).toEqual(expected);
+    expect(assigned).toEqual([{ topic: reservationEvents.name, partition, offset }]);
   });
 
   it('show the lag of a group', async () => {

@@ -7,28 +7,14 @@ import {
   simulatedPayments,
   waitingRoom,
 } from '@seatlog/booking';
-import {
-  type Admin,
-  batchesUntil,
-  type Codec,
-  type ConsumedRecord,
-  type KafkaClient,
-  string,
-} from '@seatlog/kafka-client';
+import type { Admin, Codec, ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import { attemptOf } from '@seatlog/payments';
 import { listPartitions } from '@seatlog/recovery';
 import type { Logged, LogFacts } from '../facts.ts';
+import { type OffsetRange, type RawRecord, readRanges } from './read-ranges.ts';
+import { uncheckedEventId } from './scope-records.ts';
 import type { Scope } from './scopes.ts';
-
-/** For each batch, because a topic can have any length. */
-const READ_TIMEOUT_MS = 60_000;
-
-interface OffsetRange {
-  readonly partition: number;
-  readonly first: number;
-  readonly end: number;
-}
 
 export interface LogScope extends Scope {
   /** Of the payments that the database knows. Most entries of the ledger name only their payment. */
@@ -44,33 +30,37 @@ export async function collectLog(
   await using admin = client.admin();
   const offsetRanges = await fetchOffsetRanges(admin, reservationEvents.name);
   const truncatedTopics = new Set<string>();
-  const read = async <V>(topic: string, since: number, select: Select<V>): Promise<readonly Logged<V>[]> => {
+  const rangesOf = async (topic: string, since: number): Promise<readonly OffsetRange[]> => {
     const ranges = topic === reservationEvents.name ? offsetRanges : await fetchOffsetRanges(admin, topic);
     if (ranges.some(({ first }) => first > 0)) truncatedTopics.add(topic);
-    return readAll(client, topic, since > 0 ? await skipUntil(admin, topic, ranges, since) : ranges, select);
+    return since > 0 ? skipUntil(admin, topic, ranges, since) : ranges;
   };
-  const readValues = <V>(
+  const eventIds = new Set(scope?.eventIds);
+  const isOfOtherEvent = (record: RawRecord): boolean => {
+    const eventId = uncheckedEventId(record);
+    return eventId !== null && !eventIds.has(eventId);
+  };
+  const readValues = async <V>(
     { name, value: codec }: { readonly name: string; readonly value: Codec<never, V> },
     isWanted: (value: V) => boolean,
-    mayBeWanted: (record: ConsumedRecord) => boolean = () => true,
-  ) =>
-    read(name, scope?.since ?? 0, (record) => {
-      if (scope !== undefined && !mayBeWanted(record)) return undefined;
-      const value = decodeValue(record, codec, resolved);
+  ): Promise<readonly Logged<V>[]> => {
+    const ranges = await rangesOf(name, scope?.since ?? 0);
+    const namesEvents = name !== simulatedPayments.name;
+    const sorted = scope?.records?.read(client, { name, ranges, namesEvents }, scope.eventIds);
+    const mayHaveOthers = scope !== undefined && sorted === undefined && namesEvents;
+    return selectAll(sorted ?? readRanges(client, name, ranges), (record: RawRecord) => {
+      const value = mayHaveOthers && isOfOtherEvent(record) ? undefined : decodeValue(record, codec, resolved);
       return value !== undefined && (scope === undefined || isWanted(value)) ? value : undefined;
     });
-  const eventIds = new Set(scope?.eventIds);
-  const isOfEvents = ({ eventId }: { readonly eventId: string }): boolean => eventIds.has(eventId);
-  const mayBeOfEvents = (record: ConsumedRecord): boolean => {
-    const eventId = uncheckedEventId(record);
-    return typeof eventId !== 'string' || eventIds.has(eventId);
   };
+  const isOfEvents = ({ eventId }: { readonly eventId: string }): boolean => eventIds.has(eventId);
+  const deadLetters = reservationDeadLetters.name;
   return {
-    reservationEvents: await readValues(reservationEvents, isOfEvents, mayBeOfEvents),
-    refundEvents: await readValues(refundEvents, isOfEvents, mayBeOfEvents),
+    reservationEvents: await readValues(reservationEvents, isOfEvents),
+    refundEvents: await readValues(refundEvents, isOfEvents),
     payments: await readValues(simulatedPayments, paymentFilter(eventIds, scope?.references ?? [])),
-    waitingRoom: await readValues(waitingRoom, isOfEvents, mayBeOfEvents),
-    deadLetters: await read(reservationDeadLetters.name, 0, originOf),
+    waitingRoom: await readValues(waitingRoom, isOfEvents),
+    deadLetters: await selectAll(readRanges(client, deadLetters, await rangesOf(deadLetters, 0)), originOf),
     firstOffsets: new Map(offsetRanges.map(({ partition, first }) => [partition, first] as const)),
     truncatedTopics,
   };
@@ -86,20 +76,8 @@ function paymentFilter(eventIds: ReadonlySet<string>, references: readonly strin
   };
 }
 
-/** Returns undefined for a record that is not needed. */
-type Select<V> = (record: ConsumedRecord) => V | undefined;
-
-/** Most records belong to other scopes, and checking a record costs several times as much as parsing it. */
-function uncheckedEventId({ valueBytes }: ConsumedRecord): unknown {
-  try {
-    return (JSON.parse(string.decode(valueBytes)) as { readonly eventId?: unknown }).eventId;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns undefined for a foreign record. If a service has parked it, that is reported separately. */
-function decodeValue<V>(record: ConsumedRecord, codec: Codec<never, V>, resolved: ReadonlySet<string>): V | undefined {
+function decodeValue<V>(record: RawRecord, codec: Codec<never, V>, resolved: ReadonlySet<string>): V | undefined {
   try {
     return codec.decode(record.valueBytes);
   } catch (error) {
@@ -148,28 +126,18 @@ export async function fetchOffsetRanges(admin: Admin, topic: string): Promise<re
   }));
 }
 
-async function readAll<V>(
-  client: KafkaClient,
-  topic: string,
-  offsetRanges: readonly OffsetRange[],
-  select: Select<V>,
+/** `select` returns undefined for a record that is not needed. */
+async function selectAll<R extends RawRecord, V>(
+  batches: AsyncIterable<readonly R[]>,
+  select: (record: R) => V | undefined,
 ): Promise<readonly Logged<V>[]> {
-  const ranges = offsetRanges.filter(({ first, end }) => end > first);
-  const ends = ranges.map(({ partition, end }) => ({ topic, partition, offset: end }));
-  await using consumer = client.consumer({ autoOffsetReset: 'earliest' });
-  consumer.assign(ranges.map(({ partition, first }) => ({ topic, partition, offset: first })));
-  const stalled = new AbortController();
-  const giveUp = (): void => stalled.abort(new Error(`Timed out after ${READ_TIMEOUT_MS} ms reading ${topic}`));
-  using timer = setTimeout(giveUp, READ_TIMEOUT_MS);
   const records: Logged<V>[] = [];
-  for await (const batch of batchesUntil(consumer, ends, { signal: stalled.signal })) {
-    const end = ranges.find(({ partition }) => partition === batch.partition)?.end ?? 0;
-    for (const record of batch.records) {
+  for await (const batch of batches) {
+    for (const record of batch) {
       const { partition, offset, timestamp } = record;
-      const value = offset < end ? select(record) : undefined;
+      const value = select(record);
       if (value !== undefined) records.push({ partition, offset, timestamp, value });
     }
-    timer.refresh();
   }
   return records;
 }

@@ -1,6 +1,7 @@
 /** No check compares two events, so the audit can take a few events at a time, and needs memory only for those. */
 import { query } from '@seatlog/local-stack';
 import { CommandError } from '@seatlog/runtime';
+import type { ScopeRecords } from './scope-records.ts';
 
 /** Seats and reservations together. One event can exceed it, and is then alone in its scope. */
 const MAX_ROWS_PER_SCOPE = 200_000;
@@ -11,6 +12,8 @@ export interface Scope {
   readonly eventIds: readonly string[];
   /** No record or payment of these events is older. */
   readonly since: number;
+  /** Shared by all scopes of an audit that has several. */
+  readonly records?: ScopeRecords | undefined;
 }
 
 interface EventSize {
