@@ -18,6 +18,8 @@ const STOP_TIMEOUT_MS = 2000;
 /** Reading pauses while this many reservations have no row. */
 export const MAX_UNRECORDED = 10_000;
 const MAX_CANCELLATIONS = 10_000;
+/** A start reads this many records of each partition that the workers have passed. `seatlog audit` checks the older ones. */
+export const RECENT_RECORDS = 500;
 
 interface UnrecordedReservation extends ReservationRecord {
   readonly eventId: string;
@@ -26,7 +28,7 @@ interface UnrecordedReservation extends ReservationRecord {
   readonly amount: number;
 }
 
-/** Reads `reservation-events` from the start, to compare it with the database. */
+/** Follows `reservation-events` from shortly before the workers' offsets, to compare it with the database. */
 @Injectable()
 export class ReservationLog implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #loop = new BackgroundLoop();
@@ -34,6 +36,8 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
   readonly #unrecorded = new Map<string, UnrecordedReservation>();
   /** The latest cancellations by order id, oldest first. */
   readonly #cancellations = new Map<string, readonly CancellationRecord[]>();
+  /** The next offset of each partition, at which reading continues after an error. */
+  readonly #positions = new Map<number, number>();
 
   constructor(
     private readonly orders: OrderRepository,
@@ -49,7 +53,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
       name: 'reservation log',
       run: (signal, round) => this.#read(signal, round),
       pauseMs: RETRY_MS,
-      onError: (error) => this.logger.warn({ error }, 'cannot read the reservation events, retrying from the start'),
+      onError: (error) => this.logger.warn({ error }, 'cannot read the reservation events, retrying'),
     });
   }
 
@@ -71,12 +75,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
   ): Promise<{ readonly inFlight: number; readonly lost: readonly string[] }> {
     const admin = this.kafka.admin();
     // Before the rows are read, because the workers write the rows before they commit.
-    const offsets = await admin.fetchOffsets(this.configuration.CONSUMER_GROUP, { timeoutMs: REQUEST_TIMEOUT_MS });
-    const committed = new Map(
-      offsets
-        .filter(({ topic }) => topic === reservationEvents.name)
-        .map(({ partition, offset }) => [partition, offset] as const),
-    );
+    const committed = await this.#committedOffsets();
     const starts = await admin.listOffsets(await this.#partitions(), 'earliest', { timeoutMs: REQUEST_TIMEOUT_MS });
     for (const { partition, offset } of starts)
       committed.set(partition, Math.max(offset ?? 0, committed.get(partition) ?? 0));
@@ -102,15 +101,31 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
     for (const id of await this.orders.findRecorded([...this.#unrecorded.values()])) this.#unrecorded.delete(id);
   }
 
+  async #committedOffsets(): Promise<Map<number, number>> {
+    const group = this.configuration.CONSUMER_GROUP;
+    const offsets = await this.kafka.admin().fetchOffsets(group, { timeoutMs: REQUEST_TIMEOUT_MS });
+    return new Map(
+      offsets
+        .filter(({ topic }) => topic === reservationEvents.name)
+        .map(({ partition, offset }) => [partition, offset ?? 0] as const),
+    );
+  }
+
   #partitions(): Promise<readonly TopicPartition[]> {
     return listPartitions(this.kafka.admin(), [reservationEvents.name], { timeoutMs: REQUEST_TIMEOUT_MS });
   }
 
   async #read(signal: AbortSignal, round: Round): Promise<void> {
     await using consumer: Consumer = this.kafka.consumer({ autoOffsetReset: 'earliest' });
-    // Partitions that are already assigned keep their position.
-    const assignAll = async (): Promise<void> =>
-      consumer.assign([...consumer.assignment, ...(await this.#partitions())]);
+    const committed = await this.#committedOffsets();
+    const startOf = (partition: number): number =>
+      this.#positions.get(partition) ?? Math.max(0, (committed.get(partition) ?? 0) - RECENT_RECORDS);
+    const assignAll = async (): Promise<void> => {
+      const all = await this.#partitions();
+      const added = all.filter(({ partition }) => !consumer.assignment.some((one) => one.partition === partition));
+      // Partitions that are already assigned keep their position.
+      consumer.assign([...consumer.assignment, ...added.map((one) => ({ ...one, offset: startOf(one.partition) }))]);
+    };
     await assignAll();
     using _timer = setInterval(() => void assignAll().catch(() => {}), PARTITION_CHECK_INTERVAL_MS);
     for await (const { partition, records } of round.follow(consumer.batches({ signal }))) {
@@ -123,6 +138,7 @@ export class ReservationLog implements OnApplicationBootstrap, BeforeApplication
       for (const record of records) {
         const event = decodeOrSkip(reservationEvents, record, { logger: this.logger, onNewer: 'skip' });
         if (event !== null) this.#add(event, partition, record.offset);
+        this.#positions.set(partition, record.offset + 1);
       }
       while (this.#unrecorded.size > MAX_UNRECORDED) {
         const waiting = this.#unrecorded.size;

@@ -49,7 +49,8 @@ it('T20, T21: reads past an invalid record, and reports that too many reservatio
     batches: () => [{ partition: 0, records }],
     async [Symbol.asyncDispose]() {},
   };
-  const kafka = { admin: () => ({ describeTopics: async () => [] }), consumer: () => consumer } as never;
+  const admin = { describeTopics: async () => [], fetchOffsets: async () => [] };
+  const kafka = { admin: () => admin, consumer: () => consumer } as never;
   // `using` does not accept a fake timer, and this one only looks for new partitions.
   vi.spyOn(globalThis, 'setInterval').mockReturnValue(null as never);
   const orders = { findRecorded: async () => [] } as never;
