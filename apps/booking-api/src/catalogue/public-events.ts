@@ -1,44 +1,21 @@
-import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { eventFaults, type PublicFault, type PublicSettings } from '@seatlog/booking/public-shop';
-import { CatalogueRepository, type EventWithHall, isTransientDatabaseError } from '@seatlog/booking-database';
+import type { EventWithHall } from '@seatlog/booking-database';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 
-/** Its code ends the service with the exit code of an invalid configuration. */
-class PublicShopError extends Error {
-  override readonly name = 'PublicShopError';
-  readonly code = 'INVALID_CONFIGURATION';
-}
-
 /** Applies the checks of a public shop to the events. Without the switch, it only warns about real events. */
 @Injectable()
-export class PublicEvents implements OnModuleInit {
+export class PublicEvents {
   constructor(
-    private readonly catalogue: CatalogueRepository,
     @Inject(CONFIGURATION) private readonly settings: PublicSettings,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 
-  async onModuleInit(): Promise<void> {
-    if (this.settings.PUBLIC_SHOP !== true) return;
-    const faults: PublicFault[] = [];
-    try {
-      // A hall is read only if its prices decide.
-      const suspects = (await this.catalogue.readEvents()).filter(
-        (event) => eventFaults({ ...event, isFree: false }, this.settings).length > 0,
-      );
-      for (const each of await this.catalogue.readPackedHalls(suspects)) faults.push(...this.#faultsOf(each));
-    } catch (error) {
-      // The service starts without its database, and `admits` sees each event when it is back.
-      if (!isTransientDatabaseError(error)) throw error;
-    }
-    if (faults.length > 0) throw new PublicShopError(describe(faults));
-  }
-
-  /** Returns whether a new or changed event may go on sale. */
+  /** Returns whether an event may go on sale. */
   admits({ event, hall }: EventWithHall): boolean {
     const { eventId } = event;
-    const faults = this.#faultsOf({ event, hall });
+    const faults = eventFaults({ ...event, isFree: hall.prices.isFree }, this.settings);
     if (this.settings.PUBLIC_SHOP === true) {
       if (faults.length > 0) this.logger.error({ eventId }, `not on sale: ${describe(faults)}`);
       return faults.length === 0;
@@ -50,10 +27,6 @@ export class PublicEvents implements OnModuleInit {
       this.logger.warn({ eventId }, `one visitor can hold all seats of this event. ${remedy}`);
     }
     return true;
-  }
-
-  #faultsOf({ event, hall }: EventWithHall): PublicFault[] {
-    return eventFaults({ ...event, isFree: hall.prices.isFree }, this.settings);
   }
 }
 
