@@ -115,7 +115,7 @@ describe('the set-up', () => {
     expect(await runSetUp(asDemo)).toMatchObject({ code: 0 });
   });
 
-  it('migrates the database before it refuses an event file', async () => {
+  it('E26: reports an event file that it cannot read, and succeeds', async () => {
     const empty = await testServices();
     onTestFinished(() => empty.stop());
     writeFileSync(path.join(folder, 'typo.yaml'), 'id: [');
@@ -125,7 +125,10 @@ describe('the set-up', () => {
       EVENTS_FOLDER: folder,
     });
     expect(log).toContainEqual(expect.objectContaining({ msg: 'database schema is up to date' }));
-    expect([code, JSON.stringify(log.at(-1))]).toEqual([1, expect.stringContaining('typo.yaml')]);
+    expect([code, log.find(({ level }) => level === 'warn')?.['msg']]).toEqual([
+      0,
+      expect.stringContaining('typo.yaml'),
+    ]);
   });
 
   it('rebuilds an empty database beside a log with orders, and warns of what only a backup has', async () => {

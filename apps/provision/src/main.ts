@@ -94,7 +94,7 @@ try {
   const demoEvents = SEED_DEMO_EVENT ? readDemoEvents() : [];
   const applied = [
     ...(await runStep('the events', () =>
-      applyAtStart({ databaseUrl: DATABASE_URL, brokers: BROKERS }, own, {
+      applyAtStart(DATABASE_URL, own, {
         warn: (message) => logger.warn(message),
         onProgress,
       }),
@@ -103,8 +103,9 @@ try {
       putEventsOnSale(DATABASE_URL, demoEvents, { onlyNew: true, onProgress }),
     )),
   ];
-  for (const { eventId, outcome, seats, changes, notes } of applied) {
-    logger.info({ eventId, outcome, seats, changes, notes }, 'event is on sale');
+  for (const { eventId, outcome, seats, changes, refusals, notes } of applied) {
+    if (outcome === 'refused') logger.warn({ eventId, refusals }, 'event is refused');
+    else logger.info({ eventId, outcome, seats, changes, notes }, 'event is on sale');
   }
   if (PUBLIC_SHOP !== true && TOKEN_SECRET_FILE !== undefined && ensureTokenSecret(TOKEN_SECRET_FILE)) {
     logger.info({ file: TOKEN_SECRET_FILE }, 'token secret created');

@@ -17,8 +17,7 @@ spec:
       - { resource: { type: topic, name: refund-events }, operations: [AlterConfigs] }
       - { resource: { type: topic, name: payment-events }, operations: [AlterConfigs] }
       - { resource: { type: topic, name: simulated-payments }, operations: [AlterConfigs] }
-      # Its records show how an event was changed after its file.
-      - { resource: { type: topic, name: shop-changes }, operations: [AlterConfigs, Read] }
+      - { resource: { type: topic, name: shop-changes }, operations: [AlterConfigs] }
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser

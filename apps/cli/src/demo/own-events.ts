@@ -4,7 +4,7 @@ import { formatProblem, readEventFiles, readStartFiles } from '@seatlog/event-fi
 import type { TicketingOptions } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 
-/** Reads the files of `--event`. One that cannot be read stops a new demo at once, and an earlier one only if it lacks the event. */
+/** Reads the files of `--event`. One that cannot be read stops a new demo at once. An earlier demo starts without it. */
 export function readOwnEvents(
   context: Context,
   paths: readonly string[],

@@ -36,7 +36,6 @@ export {
   type CatalogueSeat,
   countSeats,
   findSeats,
-  type HallRows,
   type LiveReservation,
   readCatalogueDigest,
   readEvent,
@@ -47,7 +46,6 @@ export {
   readSeats,
   readStoredHall,
   type StoredLogo,
-  toHall,
 } from './catalogue/read-catalogue.ts';
 export { checkDatabase, DatabaseRefusedError } from './connection/check-database.ts';
 export { isMarkedPublic, PublicDatabaseError, setPublicMark } from './connection/public-mark.ts';
@@ -68,7 +66,7 @@ export {
 export { type BookingDatabase, openDatabase } from './connection/database.ts';
 export { setsRevisions } from './connection/expressions.ts';
 export { Patience } from './connection/patience.ts';
-export { databaseTime, isReplaying } from './connection/replaying.ts';
+export { databaseTime, isReplaying, refuseDuringReplay } from './connection/replaying.ts';
 export { repositoryOf } from './connection/repository-of.ts';
 export { SharedBatches } from './connection/shared-batches.ts';
 export { withStatementTimeout } from './connection/statement-timeout.ts';

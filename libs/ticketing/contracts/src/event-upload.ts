@@ -1,4 +1,4 @@
-/** Creating and changing events in the console. Both routes need the operator secret. */
+/** Creating and changing events in the console. All routes need the operator secret. */
 import type { SeatingPlan } from './halls.ts';
 
 export interface UploadedFile {
@@ -6,7 +6,7 @@ export interface UploadedFile {
   readonly base64: string;
 }
 
-/** Body of `POST /api/events/preview` and `POST /api/events`. */
+/** Body of `POST /api/events/preview` and `POST /api/events`, and response of `GET /api/events/:eventId/files`. */
 export interface EventUpload {
   /** An event file and the files that it names. For a plan alone, the preview proposes an event file. */
   readonly files: readonly UploadedFile[];
@@ -46,6 +46,8 @@ export interface EventOutcome {
   readonly notes: readonly string[];
   /** Set if the event has orders, and gets a new start or venue. */
   readonly move?: EventMove;
+  /** Set if the event is refused because the one with this id sells the same performance. */
+  readonly twinId?: string;
 }
 
 /** Response of `POST /api/events/preview`. */

@@ -37,7 +37,14 @@ it('reads the other files, and names the event of each that it cannot read', () 
   expect(unreadable[0]?.error.message).toContain('b.yaml');
 });
 
-it('throws for two files with the same id, and for a path that does not exist', () => {
-  expect(() => read({ 'a.yaml': textOf('same'), 'b.yaml': textOf('same') })).toThrow('has the same id');
+it('leaves out both of two files with the same id', () => {
+  const { events, unreadable } = read({ 'a.yaml': textOf('same'), 'b.yaml': textOf('same'), 'c.yaml': textOf('good') });
+  expect(events.map(({ details }) => details.eventId)).toEqual(['good']);
+  expect(unreadable.map(({ error }) => error.message)).toEqual([
+    expect.stringMatching(/b\.yaml.*a\.yaml has the same id/),
+  ]);
+});
+
+it('throws for a path that does not exist', () => {
   expect(() => readStartFiles(['missing.yaml'], () => {})).toThrow('missing.yaml');
 });

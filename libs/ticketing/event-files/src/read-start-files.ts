@@ -1,13 +1,13 @@
-/** Reads the event files of a start. One that cannot be read must not stop a shop that already has its event. */
+/** Reads the event files of a start. One that cannot be read must not stop the others. */
 import { statSync } from 'node:fs';
 import { parse } from 'node:path';
 import { InputError, readInputFile } from '@seatlog/runtime';
 import { MAX_EVENT_FILE_BYTES } from './limits.ts';
-import type { FileProblem } from './problems.ts';
+import { EventFileError, type FileProblem } from './problems.ts';
 import { type EventFile, eventFilesIn, readEventFile, readEventFiles } from './read-event-file.ts';
 
 export interface UnreadableFile {
-  /** From the line `id` of the file, or else from its name. It only says which event to leave as it is. */
+  /** From the line `id` of the file, or else from its name. It only names the event in the report. */
   readonly eventId: string;
   readonly error: InputError;
 }
@@ -23,23 +23,32 @@ export function readStartFiles(
     const kinds = paths.map((path) => statSync(path, { throwIfNoEntry: false }));
     if (!(error instanceof InputError) || kinds.includes(undefined)) throw error;
     const files = new Set(paths.flatMap((path, index) => (kinds[index]?.isDirectory() ? eventFilesIn(path) : path)));
-    const unreadable = [...files].flatMap((file) => {
-      const own = errorOf(file);
-      if (own === null) return [];
-      files.delete(file);
-      return { eventId: eventIdIn(file), error: own };
-    });
-    if (unreadable.length === 0) throw error;
-    return { events: readEventFiles([...files], warn), unreadable };
+    const { readable = [], unreadable = [] } = Object.groupBy([...files].map(check), (each) =>
+      each.error === undefined ? 'readable' : 'unreadable',
+    );
+    // Nothing shows which of two files with the same id is meant, so neither is applied.
+    const sameIds = [...Map.groupBy(readable, ({ eventId }) => eventId).values()];
+    const single = sameIds.flatMap((same) => (same.length === 1 ? same.map(({ file }) => file) : []));
+    return {
+      events: readEventFiles(single, warn),
+      unreadable: [
+        ...unreadable.flatMap(({ eventId, error: own }) => (own === undefined ? [] : { eventId, error: own })),
+        ...sameIds.flatMap(([first, ...others]) =>
+          others.map(({ file, eventId }) => ({
+            eventId,
+            error: new EventFileError([{ file, line: null, message: `${first?.file} has the same id` }]),
+          })),
+        ),
+      ],
+    };
   }
 }
 
-function errorOf(file: string): InputError | null {
+function check(file: string): { readonly file: string; readonly eventId: string; readonly error?: InputError } {
   try {
-    readEventFile(file);
-    return null;
+    return { file, eventId: readEventFile(file).details.eventId };
   } catch (error) {
-    if (error instanceof InputError) return error;
+    if (error instanceof InputError) return { file, eventId: eventIdIn(file), error };
     throw error;
   }
 }

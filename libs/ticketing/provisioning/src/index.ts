@@ -4,13 +4,13 @@
  * ```ts
  * await migrate(databaseUrl);
  * await createTicketingTopics(brokers, 3);
- * await applyAtStart({ databaseUrl, brokers }, readStartFiles(['events'], warn), { warn });
+ * await applyAtStart(databaseUrl, readStartFiles(['events'], warn), { warn });
  * ```
  */
 export { applyAtStart, type StartFiles } from './events/apply-at-start.ts';
 export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-definitions.ts';
 export { summarizeEvent } from './events/event-changes.ts';
-export { demoEvent, EventRefusedError, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
+export { demoEvent, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
 export { findLostDatabase } from './lost-database.ts';
 export { concurrentIndexesOf } from './migrating/concurrent-indexes.ts';

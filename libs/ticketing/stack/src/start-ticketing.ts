@@ -11,7 +11,6 @@ import { print } from '@seatlog/local-stack';
 import {
   applyAtStart,
   createTicketingTopics,
-  EventRefusedError,
   type EventToSeed,
   migrate,
   putEventsOnSale,
@@ -33,9 +32,9 @@ const REDIS_TIMEOUT_MS = 30_000;
 export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
-  /** Events of files. A start creates them, or applies what was edited in their files. */
+  /** Events of files. A start creates them, or applies their edited files. */
   readonly ownEvents?: readonly (EventDefinition | PackedEvent)[] | undefined;
-  /** Files that stop the start unless the shop has their events. */
+  /** Files that the start reports, and does not apply. */
   readonly unreadableEvents?: StartFiles['unreadable'];
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
@@ -52,8 +51,8 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
 export async function startTicketing(options: TicketingOptions): Promise<Stack> {
   const {
     events,
-    ownEvents = [],
-    unreadableEvents = [],
+    ownEvents: _ownEvents,
+    unreadableEvents: _unreadableEvents,
     partitions,
     expectsCrowd = false,
     yieldsToGenerator,
@@ -97,7 +96,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         await restore?.(endpoints, dataDirectory);
         const isNewShop = isNewDatabase && !restores;
         if (isNewShop && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
-        await applyOwnEvents(endpoints, { events: ownEvents, unreadable: unreadableEvents }, stack.onProgress);
+        await applyOwnEvents(databaseUrl, options);
         if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
         for (const event of events ?? []) await putOnSale(databaseUrl, event);
         const { redisUrl } = stack.external ?? {};
@@ -118,14 +117,19 @@ async function refusePublicShop(databaseUrl: string): Promise<void> {
 }
 
 async function applyOwnEvents(
-  endpoints: { readonly databaseUrl: string; readonly brokers: string },
-  files: StartFiles,
-  onProgress: StackOptions['onProgress'],
+  databaseUrl: string,
+  { events, ownEvents = [], unreadableEvents = [], onProgress }: TicketingOptions,
 ): Promise<void> {
-  const warn = (detail: string): void => onProgress?.({ step: 'events', state: 'started', detail });
-  await applyAtStart(endpoints, files, { warn }).catch((error: unknown) => {
-    throw error instanceof EventRefusedError ? new CommandError(error.message) : error;
-  });
+  const report = (detail: string): void => onProgress?.({ step: 'events', state: 'started', detail });
+  const warn = (message: string): void => {
+    // A load test names its events, and cannot do without one of them.
+    if (events !== undefined) throw new CommandError(message);
+    report(message);
+  };
+  const outcomes = await applyAtStart(databaseUrl, { events: ownEvents, unreadable: unreadableEvents }, { warn });
+  for (const { eventId, outcome, changes } of outcomes) {
+    if (outcome === 'changed') report(`${eventId}: its file is applied: ${changes.join(', ')}`);
+  }
 }
 
 /** External brokers keep the records of earlier demos and load tests, which a new database would otherwise replay. */

@@ -49,6 +49,14 @@ export async function cancelOrdersIn(
  * Returns false if the event does not exist or was cancelled before.
  */
 export function cancelEvent(database: BookingDatabase, eventId: string): Promise<boolean> {
+  return inTransaction(database, async (transaction) => {
+    await refuseDuringReplay(transaction);
+    return repeatCancellation(transaction, eventId);
+  });
+}
+
+/** Like `cancelEvent`, for a cancellation that the log shows. It also works during a replay. */
+export function repeatCancellation(database: BookingDatabase, eventId: string): Promise<boolean> {
   const change = { type: 'EventCancelled', version: 1, eventId, cancelledAt: Date.now() } as const;
   return inTransaction(database, (transaction) => makeChange(transaction, change));
 }
@@ -64,7 +72,7 @@ export async function cancelEventOfRefund(
     .where('id', '=', eventId)
     .where('created_at', '<=', new Date(occurredAt))
     .execute();
-  return rows.length > 0 && cancelEvent(database, eventId);
+  return rows.length > 0 && repeatCancellation(database, eventId);
 }
 
 /** Returns orders that still have seats, of events that were cancelled at or after `since`. */

@@ -14,7 +14,7 @@ import {
   type StoredState,
 } from '@seatlog/booking';
 import { sql } from 'kysely';
-import { cancelEvent } from '../cancellations/cancel-orders.ts';
+import { repeatCancellation } from '../cancellations/cancel-orders.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
 import { type ApplyOptions, applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
@@ -90,7 +90,7 @@ async function repeatCancellations(database: BookingDatabase, orderIds: readonly
       JOIN orders ON orders.id = outcome.order_id JOIN events ON events.id = orders.event_id
     WHERE outcome.order_id = ANY(${orderIds}::uuid[]) AND outcome.reason = 'EVENT_CANCELLED'
       AND events.cancelled_at IS NULL AND events.created_at <= outcome.ended_at`.execute(database);
-  for (const { id } of rows) await cancelEvent(database, id);
+  for (const { id } of rows) await repeatCancellation(database, id);
 }
 
 /** Adds the other orders that have one of the seats, because a published confirmation can take it from them. */

@@ -1,20 +1,20 @@
-import { type ShopChange, shopChanges } from '@seatlog/booking';
-import { applyShopChanges, cancelEvent, readEvent, readLogo, readSeats } from '@seatlog/booking-database';
-import { databaseFixture } from '@seatlog/booking-database/testing';
+import type { ShopChange } from '@seatlog/booking';
+import { applyShopChanges, cancelEvent, readEvent, readEvents, readSeats } from '@seatlog/booking-database';
+import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { parseEvent } from '@seatlog/event-files';
-import { createClient } from '@seatlog/kafka-client';
-import { type BrokerServer, startBroker } from '@seatlog/local-stack';
-import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
+import { fixtureOfSuite } from '@seatlog/local-stack/testing';
+import { packEvent } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { createTicketingTopics } from '../topics/ticketing-topics.ts';
-import { applyAtStart, type StartFiles } from './apply-at-start.ts';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { applyAtStart, type StartFiles, type StartOptions } from './apply-at-start.ts';
 import { applyEventDefinitions } from './apply-event-definitions.ts';
+import { rememberFile } from './last-files.ts';
+import { SEATS_PER_TRANSACTION } from './write-seats.ts';
 
 const MAY = '2999-05-18 20:00';
 const SEPTEMBER = '2999-09-21 20:00';
 const STALLS = { name: 'Stalls', rows: 'A', seats: '1-3', price: 80 };
-const SETTINGS = { name: 'Jazz', timeZone: 'UTC', startsAt: MAY, currency: 'EUR', sections: [STALLS] };
+const SETTINGS = { id: 'jazz', name: 'Jazz', timeZone: 'UTC', startsAt: MAY, currency: 'EUR', sections: [STALLS] };
 /** One pixel. */
 const LOGO = Buffer.from(
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
@@ -25,126 +25,122 @@ const LATER = { startsAt: SEPTEMBER, prices: { 'Stalls/A/2': 95 }, blocked: ['St
 const AS_IN_FILE = { name: 'Jazz', day: '05-18', seats: '80 80 80' };
 const AS_CHANGED = { name: 'Jazz', day: '09-21', seats: 'blocked 95 80' };
 
+const BOTH_COMMANDS = expect.stringMatching(/changed in another way.*events apply.*events export jazz/);
+
+const fileOf = (changes: object = {}) =>
+  parseEvent({ name: 'jazz.json', bytes: Buffer.from(JSON.stringify({ ...SETTINGS, ...changes })) }, (name) => ({
+    name,
+    bytes: LOGO,
+  }));
+
 describe('E26: a start', () => {
   const fixture = fixtureOfSuite(databaseFixture);
-  const folder = folderOfSuite();
-  let broker: BrokerServer;
-  let count = 0;
   let warnings: string[];
-  let published: ShopChange[];
-  beforeAll(async () => {
-    broker = await startBroker({ dataDirectory: folder });
-    await createTicketingTopics(broker.address, 1, 1);
-  });
-  afterAll(() => broker.stop());
-  beforeEach(() => {
-    count += 1;
-    published = [];
+  const loseEvents = () => sql`TRUNCATE events CASCADE`.execute(fixture.database);
+  beforeEach(async () => {
+    await fixture.reset();
+    await loseEvents();
   });
 
-  const id = () => `jazz-${count}`;
-  const fileOf = (changes: object) =>
-    parseEvent(
-      { name: 'jazz.json', bytes: Buffer.from(JSON.stringify({ id: id(), ...SETTINGS, ...changes })) },
-      (name) => ({
-        name,
-        bytes: LOGO,
-      }),
-    );
-  async function relay() {
-    const rows = await fixture.database.deleteFrom('outbox').returning('payload').execute();
-    await using client = createClient({ brokers: broker.address });
-    for (const { payload } of rows) {
-      published.push(payload as ShopChange);
-      await client.producer().send({ topic: shopChanges.name, key: id(), value: JSON.stringify(payload) });
-    }
-  }
-  async function startWith(files: StartFiles) {
+  function startWith(files: StartFiles, onProgress?: StartOptions['onProgress']) {
     warnings = [];
-    const endpoints = { databaseUrl: fixture.url, brokers: broker.address };
-    const [outcome] = await applyAtStart(endpoints, files, { warn: (message) => warnings.push(message) });
-    await relay();
-    return outcome;
+    return applyAtStart(fixture.url, files, { warn: (message) => warnings.push(message), onProgress });
   }
-  const start = (changes: object = {}) => startWith({ events: [fileOf(changes)] });
-  async function apply(changes: object = {}) {
-    await applyEventDefinitions(fixture.database, [fileOf(changes)]);
-    await relay();
-  }
+  const start = async (changes: object = {}) => (await startWith({ events: [fileOf(changes)] }))[0];
+  const apply = (changes: object = {}) => applyEventDefinitions(fixture.database, [fileOf(changes)]);
   async function shown() {
-    const { name, startsAt } = (await readEvent(fixture.database, id()))!;
-    const seats = (await readSeats(fixture.database, id())).map(({ blocked, price }) =>
+    const { name, startsAt } = (await readEvent(fixture.database, 'jazz'))!;
+    const seats = (await readSeats(fixture.database, 'jazz')).map(({ blocked, price }) =>
       blocked ? 'blocked' : price / 100,
     );
     return { name, day: startsAt.toISOString().slice(5, 10), seats: seats.join(' ') };
   }
-  const loseDatabase = () => sql`TRUNCATE events CASCADE`.execute(fixture.database);
-  const replay = () => applyShopChanges(fixture.database, published);
 
   // Release 0.13.0 starts like `seatlog events apply`.
   describe.each([
     ['after an earlier one', start],
-    ['after an upgrade from 0.13.0', apply],
+    ['without an earlier one', apply],
   ])('%s', (_, first) => {
-    it('keeps later changes, and names them', async () => {
+    it('applies an edited file, also one that goes back to an earlier value', async () => {
       await first();
-      await apply(LATER);
-      for (const _start of [1, 2]) {
-        expect(await start()).toMatchObject({ outcome: 'unchanged' });
-        expect(warnings).toEqual([expect.stringMatching(/does not change startsAt.*unblock 1 seat.*events apply/)]);
-      }
+      await start(LATER);
       expect(await shown()).toEqual(AS_CHANGED);
-      await apply();
-      expect(await shown()).toEqual(AS_IN_FILE);
-    });
-
-    it('applies an edited file', async () => {
-      await first();
-      await first({ name: 'Blues' });
-      await start({ ...LATER, name: 'Blues' });
-      expect(await shown()).toEqual({ ...AS_CHANGED, name: 'Blues' });
       await start();
       expect([await shown(), warnings]).toEqual([AS_IN_FILE, []]);
     });
 
-    it('applies only the edits of a file whose event has changed too', async () => {
+    it('leaves an event that was changed in another way, whether or not its file is edited', async () => {
       await first();
-      const balcony = { name: 'Balcony', rows: 'A', seats: '1', price: 30 };
-      await apply({ ...LATER, sections: [STALLS, balcony], organiser: { name: 'Club', logo: 'logo.png' } });
-      const edits = { name: 'Blues', sections: [{ ...STALLS, seats: '1-4' }], prices: { 'Stalls/A/3': 70 } };
-      expect(await start(edits)).toMatchObject({ outcome: 'changed' });
-      expect(await start(edits)).toMatchObject({ outcome: 'unchanged' });
-      expect(await shown()).toEqual({ name: 'Blues', day: '09-21', seats: 'blocked 95 70 80 30' });
-      expect(await readLogo(fixture.database, id())).toMatchObject({ bytes: LOGO });
+      await apply(LATER);
+      for (const file of [{}, {}, { name: 'Blues' }, { name: 'Blues' }]) {
+        await start(file);
+        expect([await shown(), warnings]).toEqual([AS_CHANGED, [BOTH_COMMANDS]]);
+      }
     });
 
-    it('keeps a change that followed `events apply` of the edited file', async () => {
+    it('follows the file again once a start has found both equal', async () => {
       await first();
-      await apply({ startsAt: '2999-07-01 20:00' });
       await apply(LATER);
-      await start({ startsAt: '2999-07-01 20:00' });
-      expect(await shown()).toEqual(AS_CHANGED);
+      await start(LATER);
+      await start({ ...LATER, name: 'Blues' });
+      expect([await shown(), warnings]).toEqual([{ ...AS_CHANGED, name: 'Blues' }, []]);
+    });
+
+    it('does not repeat an edit that was applied and then taken back', async () => {
+      await first();
+      await apply(LATER);
+      await apply();
+      await start(LATER);
+      expect([await shown(), warnings]).toEqual([AS_IN_FILE, [BOTH_COMMANDS]]);
     });
 
     it('keeps a change by SQL, and a cancellation', async () => {
       await first();
-      await sql`UPDATE seats SET status = 'BLOCKED' WHERE event_id = ${id()} AND number = 3`.execute(fixture.database);
+      await sql`UPDATE seats SET status = 'BLOCKED' WHERE number = 3`.execute(fixture.database);
       await start({ name: 'Blues' });
-      expect(await shown()).toEqual({ ...AS_IN_FILE, name: 'Blues', seats: '80 80 blocked' });
-      await cancelEvent(fixture.database, id());
+      expect(await shown()).toEqual({ ...AS_IN_FILE, seats: '80 80 blocked' });
+      await cancelEvent(fixture.database, 'jazz');
       await start({ name: 'Swing' });
-      expect(await readEvent(fixture.database, id())).toMatchObject({ name: 'Blues', cancelledAt: expect.any(Date) });
+      expect(await readEvent(fixture.database, 'jazz')).toMatchObject({ name: 'Jazz', cancelledAt: expect.any(Date) });
     });
 
     it('keeps the changes that a rebuilt database gets from the log', async () => {
       await first();
       await apply(LATER);
-      await loseDatabase();
-      await start({ name: 'Blues' });
-      await replay();
-      await start({ name: 'Blues' });
-      expect(await shown()).toEqual({ ...AS_CHANGED, name: 'Blues' });
+      const log = await fixture.database.selectFrom('outbox').select('payload').orderBy('id').execute();
+      await loseEvents();
+      await start();
+      await applyShopChanges(
+        fixture.database,
+        log.map(({ payload }) => payload as ShopChange),
+      );
+      await start();
+      expect([await shown(), warnings]).toEqual([AS_CHANGED, [BOTH_COMMANDS]]);
     });
+
+    it('finishes the change of a large hall that was interrupted', { tags: 'long' }, async () => {
+      const large = (price: number) => ({
+        sections: [{ ...STALLS, rows: 'A-B', seats: SEATS_PER_TRANSACTION, price }],
+      });
+      await first(large(80));
+      const interrupted = startWith({ events: [fileOf(large(70))] }, ({ parts }) => {
+        if (parts === 1) throw new Error('interrupted');
+      });
+      await expect(interrupted).rejects.toThrow('interrupted');
+      expect(await start(large(70))).toMatchObject({ outcome: 'changed' });
+      expect((await shown()).seats).not.toContain('80');
+    });
+  });
+
+  it('keeps a change that a start of 0.14.0 has kept, also if the file is read differently', async () => {
+    await start();
+    await apply(LATER);
+    // That release stores the file with the edition of the changed event.
+    await rememberFile(fixture.database, packEvent(fileOf()));
+    for (const file of [{}, { sections: [{ ...STALLS, seats: '3-1' }] }]) {
+      await start(file);
+      expect([await shown(), warnings]).toEqual([AS_CHANGED, [BOTH_COMMANDS]]);
+    }
   });
 
   const BALCONY = { name: 'Balcony', rows: 'A-B', seats: '1-2', price: 30 };
@@ -188,46 +184,33 @@ describe('E26: a start', () => {
     }
   });
 
-  it('leaves an edited file to the first start after the replay of a restored database', async () => {
+  it('T15: applies no file during a replay, and applies it at the next start', async () => {
     await start();
-    await apply(LATER);
-    await loseDatabase();
-    await applyShopChanges(fixture.database, published.slice(0, 1));
-    expect(await start({ name: 'Blues' })).toMatchObject({ outcome: 'unchanged' });
-    expect(warnings).toEqual([expect.stringContaining('after the replay')]);
-    await replay();
-    await start({ name: 'Blues' });
-    expect(await shown()).toEqual({ ...AS_CHANGED, name: 'Blues' });
+    const setPending = (pending: string[]) => sql`UPDATE recovery SET pending = ${pending}`.execute(fixture.database);
+    onTestFinished(async () => void (await setPending([])));
+    await setPending(['changes']);
+    expect([(await start())?.outcome, warnings]).toEqual(['unchanged', []]);
+    await start(LATER);
+    expect([await shown(), warnings]).toEqual([AS_IN_FILE, [expect.stringContaining('during a replay')]]);
+    await setPending([]);
+    await start(LATER);
+    expect(await shown()).toEqual(AS_CHANGED);
   });
 
-  it('changes nothing if neither an earlier start nor the log shows what the file was', async () => {
-    await applyEventDefinitions(fixture.database, [fileOf({})]);
-    await fixture.database.deleteFrom('outbox').execute();
-    await apply(LATER);
+  it('reports each file that is unreadable or refused, and applies the others', async () => {
     await start();
-    expect([await shown(), warnings.length]).toEqual([AS_CHANGED, 1]);
-  });
-
-  it('moves the times with the zone, except those that were changed', async () => {
-    await start();
-    await start({ timeZone: 'America/Los_Angeles' });
-    expect(await shown()).toMatchObject({ day: '05-19' });
-    await apply({ startsAt: SEPTEMBER });
-    await start({ timeZone: 'Europe/Berlin' });
-    expect(await shown()).toMatchObject({ day: '09-21' });
-  });
-
-  it('refuses an edit that would end the event before its new start', async () => {
-    await start();
-    await apply(LATER);
-    await expect(start({ endsAt: '2999-05-18 23:00' })).rejects.toThrow('do not fit those that were changed');
-  });
-
-  it('goes on without an unreadable file only if the shop has its event', async () => {
-    const files = { events: [], unreadable: [{ eventId: id(), error: new Error('jazz.yaml is not UTF-8') }] };
-    await expect(startWith(files)).rejects.toThrow('not UTF-8');
-    await start();
-    await startWith(files);
-    expect(warnings).toEqual([expect.stringMatching(/stays as it is.*not UTF-8/)]);
+    const seats = [{ seatId: 'jazz:STALLS-A-1', epoch: 1, amount: 8000 }];
+    await fixture.apply(...created({ ...orderOf('ann', 1, 1), eventId: 'jazz', seats }));
+    // The second file takes the date that the first one would have freed.
+    const events = [LATER, { id: 'successor' }, { id: 'soul', name: 'Soul' }, { id: 'copy', name: 'Soul' }].map(fileOf);
+    await startWith({ events, unreadable: [{ eventId: 'swing', error: new Error('swing.yaml is not UTF-8') }] });
+    expect(warnings).toEqual([
+      expect.stringMatching(/^swing: .*not UTF-8/),
+      expect.stringMatching(/^jazz: .*cannot block 1 sold seat/),
+      expect.stringMatching(/^copy: .*soul sells this performance/),
+      expect.stringMatching(/^successor: .*jazz sells this performance/),
+    ]);
+    expect((await readEvents(fixture.database)).map(({ eventId }) => eventId)).toEqual(['jazz', 'soul']);
+    expect(await shown()).toEqual(AS_IN_FILE);
   });
 });

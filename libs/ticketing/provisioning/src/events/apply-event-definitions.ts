@@ -2,12 +2,21 @@
  * Creates or changes events from their files. All files are checked first, and nothing is stored if one is refused. Then each
  * event is committed by itself, so that no order waits for a whole season (E25). An interrupted call can be repeated.
  */
-import { type BookingDatabase, EVENTS_LOCK, readHallSizes, repackHall } from '@seatlog/booking-database';
+import {
+  type BookingDatabase,
+  EVENTS_LOCK,
+  readHallSizes,
+  refuseDuringReplay,
+  repackHall,
+} from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
+import type { EventDetails } from '@seatlog/seating-plans';
 import { type EventDefinition, isOverAt, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
 import { findExcess } from './catalogue-limits.ts';
+import { canonical } from './event-changes.ts';
 import { type EventEdit, type EventPlan, planEvent } from './plan-event.ts';
+import { withoutTwin } from './twins.ts';
 import { type EventWriter, publishUnfinished, writeEvent } from './write-event.ts';
 import { inYieldingTransaction } from './yielding-transaction.ts';
 
@@ -33,27 +42,44 @@ export interface DefinitionOptions {
 }
 
 /** What remains of a plan until all files are checked. The halls of a whole season would not fit in memory unpacked. */
-interface Step extends Omit<EventPlan, 'edit'> {
+interface Step extends Omit<EventPlan, 'edit' | 'outcome'> {
+  outcome: EventOutcome;
   readonly file: PackedEvent;
   /** As `sizeOf` returns it. Undefined if the event does not change. */
   readonly size: number | null | undefined;
   readonly grows: boolean;
+  /** The event is new, or gets another name, venue or start. */
+  readonly arrives: boolean;
 }
 
-/** A large hall needs two connections of `database`. */
+/** Throws a `DatabaseBehindError` for a change during a replay. A large hall needs two connections of `database`. */
 export async function applyEventDefinitions(
   database: BookingDatabase,
   events: readonly (EventDefinition | PackedEvent)[],
   options: DefinitionOptions = {},
 ): Promise<EventOutcome[]> {
   const steps = await Array.fromAsync(events, (event) => check(database, packEvent(event), options));
+  // Of two twins, the one that arrives is refused.
+  const edits = steps.filter(({ size }) => size !== undefined).sort((a, b) => Number(a.arrives) - Number(b.arrives));
+  const editedIds = new Set(edits.map(({ outcome }) => outcome.eventId));
+  if (edits.length > 0 && options.dryRun !== true) await refuseChange(database, options);
+  const accepted: PackedEvent[] = [];
+  for (const step of edits) {
+    step.outcome = await withoutTwin(database, step, editedIds, accepted);
+    if (step.outcome.outcome !== 'refused') accepted.push(step.file);
+  }
   const outcomes = await withLimits(database, steps);
   if (options.dryRun === true || outcomes.some(({ refusals }) => refusals.length > 0)) return outcomes;
   // The events that grow are last, because the others may make room.
   for (const [index, step] of [...steps.entries()].sort(([, a], [, b]) => Number(a.grows) - Number(b.grows))) {
-    if (step.digest !== undefined) outcomes[index] = await store(database, step, options);
+    if (step.digest !== undefined) outcomes[index] = await store(database, step, editedIds, options);
   }
   return outcomes;
+}
+
+/** The replay would overwrite the change (T15). The demo's own events are exempt, because it cannot start without them. */
+async function refuseChange(database: BookingDatabase, { onlyNew }: DefinitionOptions): Promise<void> {
+  if (onlyNew !== true) await refuseDuringReplay(database);
 }
 
 function planOf(
@@ -67,7 +93,9 @@ function planOf(
 async function check(database: BookingDatabase, file: PackedEvent, options: DefinitionOptions): Promise<Step> {
   const { edit, ...plan } = await planOf(database, file, options);
   options.onProgress?.({ type: 'checked', eventId: file.details.eventId });
-  return { ...plan, file, size: edit && sizeOf(edit.event), grows: edit !== undefined && grows(edit) };
+  const billOf = (each?: EventDetails): string => canonical([each?.name, each?.venue, each?.startsAt, each?.test]);
+  const arrives = billOf(edit?.before?.details) !== billOf(file.details);
+  return { ...plan, file, arrives, size: edit && sizeOf(edit.event), grows: edit !== undefined && grows(edit) };
 }
 
 /** Returns the number of seats that count for the limits, or null for an event that is over. */
@@ -97,7 +125,12 @@ async function withLimits(
   });
 }
 
-function store(database: BookingDatabase, step: Step, options: DefinitionOptions): Promise<EventOutcome> {
+function store(
+  database: BookingDatabase,
+  step: Step,
+  editedIds: ReadonlySet<string>,
+  options: DefinitionOptions,
+): Promise<EventOutcome> {
   const { onProgress } = options;
   const { eventId } = step.outcome;
   const onWait = (): void => onProgress?.({ type: 'waiting', eventId });
@@ -113,8 +146,11 @@ function store(database: BookingDatabase, step: Step, options: DefinitionOptions
       return result;
     };
     // A change is planned again, because the sale has gone on since the check.
-    const plan = step.size === undefined ? step : await planOf(transaction, step.file, options);
-    return execute({ ...yielding, inOwnTransaction }, plan);
+    const plan: EventPlan = step.size === undefined ? step : await planOf(transaction, step.file, options);
+    if (plan.edit === undefined) return execute({ ...yielding, inOwnTransaction }, plan);
+    await refuseChange(transaction, options);
+    const outcome = await withoutTwin(transaction, { ...step, ...plan }, editedIds);
+    return execute({ ...yielding, inOwnTransaction }, { ...plan, outcome });
   });
 }
 

@@ -40,11 +40,14 @@ const LOGO = Buffer.from(
   'base64',
 );
 const withSeats = (seats: string) => ({ sections: [{ ...SETTINGS.sections[0], seats }] });
-const fileOf = (changes: object = {}) =>
-  parseEvent({ name: 'jazz.json', bytes: Buffer.from(JSON.stringify({ ...SETTINGS, ...changes })) }, (name) => ({
+/** An event with another id is another performance, unless `changes` give it the same name. */
+function fileOf(changes: object = {}) {
+  const settings = { ...SETTINGS, ...('id' in changes && { name: changes.id }), ...changes };
+  return parseEvent({ name: 'jazz.json', bytes: Buffer.from(JSON.stringify(settings)) }, (name) => ({
     name,
     bytes: LOGO,
   }));
+}
 const orderFor = (seat: string): PlacedOrder => ({
   ...orderOf(seat, 1, 1),
   eventId: 'jazz',
@@ -312,6 +315,69 @@ describe('applying an event file', () => {
       expect(await apply(large(price))).toMatchObject({ outcome: 'changed' });
       expect([await revision(), (await packed())?.unpack()]).toEqual([2, fileOf(large(price)).hall]);
       expect(await apply(large(price))).toMatchObject({ outcome: 'unchanged' });
+    });
+  });
+
+  it.each(['changes', 'reservations'])('T15: accepts no change while %s are replayed', async (consumer) => {
+    await apply();
+    const setPending = (pending: string[]) => sql`UPDATE recovery SET pending = ${pending}`.execute(fixture.database);
+    onTestFinished(async () => void (await setPending([])));
+    await setPending([consumer]);
+    for (const change of [
+      () => apply({ name: 'Soul' }),
+      () => apply({ id: 'other' }),
+      () => cancelEvent(fixture.database, 'jazz'),
+    ])
+      await expect(change()).rejects.toMatchObject({ code: 'DATABASE_BEHIND' });
+    expect(await apply()).toMatchObject({ outcome: 'unchanged' });
+    expect(await apply({ name: 'Soul' }, { dryRun: true })).toMatchObject({ outcome: 'changed' });
+    expect(await readEvents(fixture.database)).toMatchObject([{ revision: 1 }]);
+  });
+
+  describe('E27: a performance goes on sale once', () => {
+    const COPY = { id: 'copy', name: 'Jazz' };
+    const NEXT_DAY = { startsAt: '2999-03-02 20:00' };
+    const outcomesOf = async (...files: object[]) =>
+      (await applyEventDefinitions(fixture.database, files.map(fileOf))).map(({ outcome }) => outcome);
+
+    it('refuses a copy, also in another zone, until the first event is cancelled', async () => {
+      await apply();
+      const inLondon = { ...COPY, timeZone: 'Europe/London', startsAt: '2999-03-01 19:00' };
+      expect(await apply(inLondon, { dryRun: true })).toMatchObject({ outcome: 'refused', twinId: 'jazz' });
+      expect(await outcomesOf(inLondon)).toEqual(['refused']);
+      await cancelEvent(fixture.database, 'jazz');
+      expect(await outcomesOf(inLondon)).toEqual(['created']);
+    });
+
+    it('refuses the same seats under another name', async () => {
+      const venue = { name: 'Blue Room' };
+      await apply({ venue });
+      expect(await outcomesOf({ id: 'soul', venue })).toEqual(['refused']);
+    });
+
+    it('refuses one of two copies in one call, and in concurrent ones', async () => {
+      expect(await outcomesOf({}, COPY)).toEqual(['created', 'refused']);
+      expect(await readEvents(fixture.database)).toEqual([]);
+      const outcomes = await Promise.all([outcomesOf({}), outcomesOf(COPY)]);
+      expect(outcomes.flat().sort()).toEqual(['created', 'refused']);
+    });
+
+    it('refuses the edit that moves an event onto another, but lets two swap their dates', async () => {
+      await outcomesOf({}, { ...COPY, ...NEXT_DAY });
+      expect(await outcomesOf(COPY, withSeats('1-4'))).toEqual(['refused', 'changed']);
+      expect(await outcomesOf(COPY, NEXT_DAY)).toEqual(['changed', 'changed']);
+    });
+
+    it('accepts a test event as a copy, but not that it becomes real', async () => {
+      expect(await outcomesOf({}, { ...COPY, test: true })).toEqual(['created', 'created']);
+      expect(await outcomesOf(COPY)).toEqual(['refused']);
+    });
+
+    it('lets twins that exist be edited and moved', async () => {
+      await outcomesOf({}, { id: 'copy' });
+      await sql`UPDATE events SET name = 'Jazz'`.execute(fixture.database);
+      expect(await outcomesOf({ ...COPY, ...withSeats('1-4') })).toEqual(['changed']);
+      expect(await outcomesOf(NEXT_DAY, { ...COPY, ...NEXT_DAY })).toEqual(['changed', 'changed']);
     });
   });
 

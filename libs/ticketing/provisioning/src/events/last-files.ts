@@ -1,33 +1,23 @@
-/** The table `last_event_files` has each event file as the last start has read it, so that the next one can see its edits. */
-import { type BookingDatabase, ConcurrentChangeError } from '@seatlog/booking-database';
+/** The table `last_event_files` has the last file of each event that a start has applied, or has found applied. */
+import type { BookingDatabase } from '@seatlog/booking-database';
 import type { EventDetails } from '@seatlog/seating-plans';
 import { type HallParts, type PackedEvent, PackedHall } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
+import { planEvent } from './plan-event.ts';
 
-export interface EventOrigin {
-  readonly createdAt: Date;
-  readonly edition: number;
-  /** Null if no start has read a file of this event. `edition` is that of the event after that start. */
-  readonly last: (PackedEvent & { readonly edition: number }) | null;
-}
-
-interface Row extends HallParts, Omit<EventOrigin, 'last'> {
-  readonly details: string | null;
-  readonly lastEdition: number;
-}
-
-export async function readOrigin(database: BookingDatabase, eventId: string): Promise<EventOrigin> {
-  const { rows } = await sql<Row>`
-    SELECT created_at AS "createdAt", events.edition, last.edition AS "lastEdition", details::text, prices, blocked, bytes
+/** Returns whether the event is as its last file has left it. Without such a file, it must be as it was created. */
+export async function isUntouched(database: BookingDatabase, eventId: string): Promise<boolean> {
+  const { rows } = await sql<HallParts & { details: string | null; isSameEdition: boolean; isUnfinished: boolean }>`
+    SELECT details::text, prices, blocked, bytes, coalesce(last.edition = events.edition, revision = 1) AS "isSameEdition",
+           id IN (SELECT event_id FROM unfinished_events) AS "isUnfinished"
     FROM events LEFT JOIN last_event_files AS last ON event_id = id AND event_created_at = created_at
     WHERE id = ${eventId}`.execute(database);
-  if (rows[0] === undefined) throw new ConcurrentChangeError(`${eventId} was deleted`);
-  const { createdAt, edition, lastEdition, details, ...parts } = rows[0];
-  const last =
-    details === null
-      ? null
-      : { edition: lastEdition, details: parseDetails(details), hall: new PackedHall(eventId, parts) };
-  return { createdAt, edition, last };
+  const [row] = rows;
+  if (!row?.isSameEdition) return false;
+  if (row.details === null || row.isUnfinished) return true;
+  // The edition does not show a change by SQL. Release 0.14.0 has also stored files that it had applied only in part.
+  const last = { details: parseDetails(row.details), hall: new PackedHall(eventId, row) };
+  return (await planEvent(database, last, false)).edit === undefined;
 }
 
 export async function rememberFile(database: BookingDatabase, { details, hall }: PackedEvent): Promise<void> {

@@ -17,11 +17,7 @@ export async function putOnSale(databaseUrl: string, event: EventToSeed): Promis
   return await seedEvent(database, event);
 }
 
-export class EventRefusedError extends Error {
-  override readonly name = 'EventRefusedError';
-}
-
-/** Like `applyEventDefinitions`, but throws an `EventRefusedError` for a change that would harm buyers. Requires the schema. */
+/** Like `applyEventDefinitions`, with a connection of its own. Requires the schema. */
 export async function putEventsOnSale(
   databaseUrl: string,
   events: readonly (EventDefinition | PackedEvent)[],
@@ -29,20 +25,7 @@ export async function putEventsOnSale(
 ): Promise<EventOutcome[]> {
   if (events.length === 0) return [];
   await using database = openForSeeding(databaseUrl);
-  return await applyOrThrow(database, events, options);
-}
-
-export async function applyOrThrow(
-  database: BookingDatabase,
-  events: readonly (EventDefinition | PackedEvent)[],
-  options: DefinitionOptions,
-): Promise<EventOutcome[]> {
-  const results = await applyEventDefinitions(database, events, options);
-  const refusals = results.flatMap(({ eventId, refusals: ofEvent }) =>
-    ofEvent.map((refusal) => `${eventId}: ${refusal}`),
-  );
-  if (refusals.length > 0) throw new EventRefusedError(refusals.join('\n'));
-  return results;
+  return await applyEventDefinitions(database, events, options);
 }
 
 export function openForSeeding(url: string): BookingDatabase {

@@ -30,8 +30,8 @@ describe('writing a planned edit', () => {
     ['blocked', { blocked: ['Loge/A/1'] }],
   ])('E1: does not change `%s` if a seat was sold after the plan', async (id, changes) => {
     const { database } = fixture;
-    await applyEventDefinitions(database, [fileOf({ id })]);
-    const { edit, digest } = await planEvent(database, packEvent(fileOf({ id, ...changes })), false);
+    await applyEventDefinitions(database, [fileOf({ id, name: id })]);
+    const { edit, digest } = await planEvent(database, packEvent(fileOf({ id, name: id, ...changes })), false);
     assert(edit !== undefined && digest !== undefined);
     const order = { ...orderOf(id, 1, 1), eventId: id, seats: [{ seatId: `${id}:LOGE-A-1`, epoch: 1, amount: 8000 }] };
     expect((await fixture.apply(...created(order))).decisions).toEqual([{ type: 'confirm' }]);
