@@ -4,6 +4,7 @@ import { Test } from '@nestjs/testing';
 import { openDatabase, readEvent } from '@seatlog/booking-database';
 import { DATABASE } from '@seatlog/booking-database/nest';
 import { migrate } from '@seatlog/provisioning';
+import { RestoreWatch } from '@seatlog/recovery';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { testServices } from '@seatlog/test-services';
 import { expect, it } from 'vitest';
@@ -20,7 +21,9 @@ it('E1: previews an upload, and stores it only for an operator and without probl
   const database = resources.adopt(openDatabase({ url: databaseUrl, applicationName: 'test' }), (open) =>
     open.destroy(),
   );
+  let isCurrent = true;
   const providers = [
+    { provide: RestoreWatch, useValue: { isCurrent: async () => isCurrent } },
     { provide: DATABASE, useValue: database },
     { provide: CONFIGURATION, useValue: { OPERATOR_SECRET } },
   ];
@@ -54,12 +57,28 @@ it('E1: previews an upload, and stores it only for an operator and without probl
   expect((await post('', { files, text: withOwnFile })).statusCode).toBe(422);
   expect((await post('', { files })).statusCode).toBe(422);
   expect((await post('', { files, text }, 'wrong')).statusCode).toBe(401);
+  isCurrent = false;
+  expect((await post('', { files, text })).json()).toMatchObject({ code: 'DATABASE_BEHIND' });
+  isCurrent = true;
   expect(await readEvent(database, preview.dryRun.eventId)).toBeNull();
   expect((await post('', { files, text })).json()).toMatchObject({ outcome: 'created', seats: 1 });
   expect(await readEvent(database, preview.dryRun.eventId)).not.toBeNull();
 
   const second = fillIn((await post('/preview', { files })).json().eventFile.text).replace('Loge Süd: ', '$&80');
-  expect((await post('', { files, text: second })).json()).toMatchObject({ outcome: 'created' });
+  expect((await post('', { files, text: second })).json()).toMatchObject({ code: 'EVENT_REFUSED' });
+  const nextDay = second.replace('2999-03-01', '2999-03-02');
+  expect((await post('', { files, text: nextDay })).json()).toMatchObject({ outcome: 'created' });
+
+  const open = (eventId: string, secret = OPERATOR_SECRET) =>
+    app.inject({ url: `/api/events/${eventId}/files`, headers: { authorization: `Bearer ${secret}` } });
+  const opened = (await open(preview.dryRun.eventId)).json();
+  expect((await post('/preview', opened)).json()).toMatchObject({ dryRun: { outcome: 'unchanged' }, warnings: [] });
+  expect([(await open('unknown')).statusCode, (await open('unknown', 'wrong')).statusCode]).toEqual([404, 401]);
+
+  const many = Array.from({ length: 1000 }, () => ({}));
+  for (const body of [{ files: many }, { files: [], other: many }])
+    expect((await post('/preview', body)).statusCode).toBe(413);
+  expect((await post('/preview', { files, text: `${text}# ${'\\",[{'.repeat(1000)}` })).statusCode).toBe(200);
   const withGap = [fileOf('hall.csv', 'seat;price\n1;80,00\n2;')];
   expect((await post('/preview', { files: withGap })).json().problems[0]).toMatchObject({ file: 'hall.csv', line: 3 });
 });

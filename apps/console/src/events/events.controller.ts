@@ -1,11 +1,25 @@
-import { Body, Controller, HttpCode, Inject, type OnApplicationShutdown, Post, UseGuards } from '@nestjs/common';
-import type { BookingDatabase } from '@seatlog/booking-database';
+import {
+  Body,
+  Controller,
+  Get,
+  Header,
+  HttpCode,
+  Inject,
+  NotFoundException,
+  type OnApplicationShutdown,
+  Param,
+  Post,
+  UseGuards,
+} from '@nestjs/common';
+import { eventIdSchema } from '@seatlog/booking';
+import { type BookingDatabase, readEvent, readHall, readLogo } from '@seatlog/booking-database';
 import { DATABASE } from '@seatlog/booking-database/nest';
-import { formatProblem } from '@seatlog/event-files';
+import { exportEvent, formatProblem } from '@seatlog/event-files';
 import { applyEventDefinitions } from '@seatlog/provisioning';
 import { type PackedEvent, PackedHall } from '@seatlog/seating-plans/definitions';
 import type { EventOutcome, EventPreview, EventUpload } from '@seatlog/contracts';
 import { z } from 'zod';
+import { CurrentDatabaseGuard } from '../http/current-database.guard.ts';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { ProblemException } from '../http/problem.filter.ts';
 import { UploadReader } from './upload-reader.ts';
@@ -34,6 +48,18 @@ export class EventsController implements OnApplicationShutdown {
     return this.#reader.stop();
   }
 
+  @Get(':eventId/files')
+  @Header('cache-control', 'no-store')
+  async files(@Param('eventId', { schema: eventIdSchema }) eventId: string): Promise<EventUpload> {
+    const event = await readEvent(this.database, eventId);
+    if (event === null) throw new NotFoundException(`There is no event ${eventId}.`);
+    const details = { ...event, logoFile: (await readLogo(this.database, eventId))?.bytes };
+    const files = exportEvent({ details, hall: await readHall(this.database, eventId) });
+    return {
+      files: Array.from(files, ([name, content]) => ({ name, base64: Buffer.from(content).toString('base64') })),
+    };
+  }
+
   @Post('preview')
   @HttpCode(200)
   async preview(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventPreview> {
@@ -44,6 +70,7 @@ export class EventsController implements OnApplicationShutdown {
   }
 
   @Post()
+  @UseGuards(CurrentDatabaseGuard)
   @HttpCode(200)
   async apply(@Body({ schema: uploadSchema }) upload: EventUpload): Promise<EventOutcome> {
     const { event, eventFile, problems } = await this.#reader.read(upload);

@@ -25,7 +25,7 @@ export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
   const plan = () => (checked ??= planFile && checkPlan(planFile));
   const shown =
     text ?? own?.text ?? starterEvent({ eventId: newEventId(planFile), localTimeZone: timeZone, plan: plan() });
-  const name = own?.name ?? `${/^id: *([\w-]{1,48}) *$/m.exec(shown)?.[1] ?? 'event'}.yaml`;
+  const name = own?.name ?? `${/^id: *"?([\w-]{1,48})"? *$/m.exec(shown)?.[1] ?? 'event'}.yaml`;
   const eventFile = { name, text: shown, isProposed: own === null };
   const unused = new Set(inputs.filter(({ name }) => name !== eventFile.name));
   // Browsers do not send folders.

@@ -79,6 +79,11 @@ export function SalePage() {
       <button type="button" class="button small" onClick={() => setExporting(true)}>
         Export…
       </button>
+      {cancellation === null && (
+        <a class="button small" href={`/sale/new?event=${event.eventId}`}>
+          Change the event
+        </a>
+      )}
       {addEvent}
       {pauseButton}
       {capabilities.value?.mode === 'lab' && (

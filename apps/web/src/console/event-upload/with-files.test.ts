@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withFiles } from './with-files.ts';
+import { withFiles, withId } from './with-files.ts';
 
 const filesOf = (...names: string[]) => names.map((name) => ({ name, base64: '' }));
 const editor = { shownText: 'name: Gala\nplan: halls/hall.csv\n', isDone: false };
@@ -21,6 +21,13 @@ it('gives an uploaded event file the corrected plan instead of the old one', () 
     files: filesOf('hall (1).csv', 'gala.yaml'),
     text: 'name: Gala\nplan: "hall (1).csv"\n',
   });
+});
+
+it.each([
+  ['name: hall\nid: hall # new\nplan: hall.csv', 'name: hall\nid: "007" # new\nplan: hall.csv'],
+  ['{"name":"hall","id":"hall"}', '{"name":"hall","id":"007"}'],
+])('gives %j the id of another event', (text, expected) => {
+  expect(withId(text, 'hall', '007')).toBe(expected);
 });
 
 it('begins a new event with the plan of one that has gone on sale', () => {

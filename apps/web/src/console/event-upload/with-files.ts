@@ -27,6 +27,14 @@ export function withFiles(upload: EventUpload, chosen: readonly UploadedFile[], 
   return { timeZone, text: changed, files: [...chosen, ...kept.filter(isUsed)] };
 }
 
+/** Makes the text describe another event. An id has no character that is special in a pattern. */
+export function withId(text: string, from: string, to: string): string {
+  return text.replace(
+    new RegExp(`((?:^|[{,] *|^ *(?="))["']?id["']? *: *)["']?${from}(?![\\w-])["']?`, 'm'),
+    `$1"${to}"`,
+  );
+}
+
 /** Sections that the text describes itself become a comment, because they cannot be used together with a plan. */
 function withPlan(text: string, name: string): string {
   const line = `plan: ${JSON.stringify(name)}`;
