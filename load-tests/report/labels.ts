@@ -1,5 +1,5 @@
 /** Words and number formats that all reports share. */
-import { parseFault } from '../engine/plan/fault-steps.ts';
+import { parseDuration, parseFault } from '../engine/plan/fault-steps.ts';
 import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
 import { simulatedText } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
@@ -35,11 +35,15 @@ const figureLabels: Readonly<Record<string, string>> = {
   theoryPerSecond: 'confirmed rate in theory',
   oneWorkerPerSecond: 'rate of one worker in theory',
   beforeFaultP50Ms: 'p50 latency before the fault',
-  confirmMinMs: 'shortest time to the confirmation',
-  confirmP50Ms: 'p50 to the confirmation',
-  confirmP99Ms: 'p99 to the confirmation',
-  confirmMaxMs: 'longest time to the confirmation',
-  maxBacklog: 'highest backlog',
+  confirmMinMs: 'shortest time to the ticket',
+  confirmP50Ms: 'p50 to the ticket',
+  confirmP95Ms: 'p95 to the ticket',
+  confirmP99Ms: 'p99 to the ticket',
+  confirmMaxMs: 'longest time to the ticket',
+  maxBacklog: 'peak backlog',
+  drainMs: 'time to drain the backlog',
+  noTicketMs: 'longest time without a ticket',
+  noCaptureMs: 'longest time without a capture',
   backlogGrowthShare: 'share of the orders that added to the backlog',
   stallMs: 'longest time without a confirmation',
   limitPerSecond: 'highest rate that held',
@@ -89,6 +93,7 @@ export function figureLabel(name: string): string {
 
 /** The label in a load test. Brokers acknowledge records, but a shop accepts orders. */
 export const saleLabel = (name: string): string =>
+  ({ lost: 'lost orders', oversold: 'seats sold twice', acked: 'accepted orders' })[name] ??
   figureLabel(name)
     .replace('acknowledged', 'accepted')
     .replace(/(?<=^p[\d.]+) latency/, ' to the response');
@@ -189,15 +194,18 @@ const faultLabels: Readonly<Record<string, string>> = {
   'flush-redis': 'Redis emptied',
   'stall-postgres': 'PostgreSQL stalled',
   'stop-postgres': 'PostgreSQL shut down',
-  kill: 'process killed',
   random: 'one chosen at random',
 };
 
 export function faultLabel(fault: string): string {
   const steps = parseFault(fault).map(({ name, argument, atMs }) => {
+    const at = atMs === null ? '' : ` at ${atMs / 1000} s`;
+    const [process, length] = argument?.split(':') ?? [];
+    if (name === 'kill' || name === 'pause')
+      return `${process} ${name === 'kill' ? 'killed' : 'paused'}${length ? ` for ${formatValue('Ms', parseDuration(length))}` : ''}${at}`;
     const times = name.startsWith('kill-') && Number(argument) > 1;
     const detail = argument === null ? '' : times ? ` ${argument} times` : ` (${argument})`;
-    return `${faultLabels[name] ?? name}${detail}${atMs === null ? '' : ` at ${atMs / 1000} s`}`;
+    return `${faultLabels[name] ?? name}${detail}${at}`;
   });
   return capitalize(steps.join(', then ') || 'no fault');
 }

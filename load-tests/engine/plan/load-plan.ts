@@ -12,7 +12,6 @@ import {
 } from '@seatlog/runtime';
 import type { Curve, Stage } from '../generator/arrival-schedule.ts';
 import { FAN_STEPS } from '../run-folder/rehearsal.ts';
-import { MAX_BACKLOG_GROWTH } from '../statistics/hints.ts';
 
 export interface Threshold {
   readonly name: string;
@@ -42,8 +41,6 @@ export const SEARCH_THRESHOLDS: readonly Threshold[] = [
   // Behind a queue, orders are fast however many buyers come.
   { name: 'queuedShare', operator: '<', limit: 0.1 },
   { name: 'failedBuyerShare', operator: '<', limit: 0.01 },
-  // The log accepts orders faster than the workers can confirm them, but not for ever.
-  { name: 'backlogGrowthShare', operator: '<', limit: MAX_BACKLOG_GROWTH },
 ];
 
 /** A test that is ready later than this after its `startAt` does not start. */

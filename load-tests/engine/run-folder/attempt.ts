@@ -7,7 +7,7 @@ import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
 import type { AdmissionPoint, FanCounts, Rehearsal } from './rehearsal.ts';
-import type { Members, SaleEvent } from './sale-facts.ts';
+import type { BuyerCounts, FaultSpan, Members, SaleEvent, TicketPoint } from './sale-facts.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
 export interface Counts {
@@ -51,8 +51,8 @@ export interface SeriesPoint {
   readonly isr: number | null;
 }
 
-/** One second of a sale, up to the last decision. */
-export interface ConfirmationPoint {
+/** One second of a sale, up to the last decision. Runs of earlier releases lack the fields of `TicketPoint`. */
+export interface ConfirmationPoint extends Partial<TicketPoint> {
   readonly second: number;
   readonly confirmed: number;
   /** Accepted orders that were not decided at its end. */
@@ -93,6 +93,10 @@ export interface FaultRecord {
   readonly killed: readonly string[];
   /** Whether one of them was the active controller. */
   readonly wasController?: boolean;
+  /** Of a sale, like `lostQuorum`. */
+  readonly spans?: readonly FaultSpan[];
+  /** Whether most of the controllers were down at once. */
+  readonly lostQuorum?: boolean;
   /** Of a sale: a clause that says why the fault has proved nothing. */
   readonly noEffect?: string;
 }
@@ -139,6 +143,10 @@ export interface Measurement {
   readonly failures?: readonly Failure[];
   /** The same for the buyers who gave up, whose requests need not have failed. Runs of earlier releases lack it. */
   readonly buyerFailures?: readonly Failure[];
+  /** Of a sale. Runs of earlier releases lack it, and their percentiles count only accepted orders. */
+  readonly buyers?: BuyerCounts;
+  /** They depend on the settings of the sale. Runs of earlier releases have theirs in the plan. */
+  readonly defaultLimits?: readonly Threshold[];
   readonly members?: Members;
   readonly timeline?: readonly SaleEvent[];
   readonly rehearsal?: Rehearsal | undefined;
@@ -219,6 +227,12 @@ export interface CapacityStep {
   readonly held: boolean;
 }
 
+export interface ThresholdResult extends Threshold {
+  /** null if it was not measured, which misses the threshold. */
+  readonly value: number | null;
+  readonly held: boolean;
+}
+
 export interface LimitStep extends CapacityStep {
   readonly p50Ms: number;
   readonly p95Ms: number;
@@ -226,7 +240,8 @@ export interface LimitStep extends CapacityStep {
   /** Runs of earlier releases lack these. */
   readonly confirmedPerSecond?: number | undefined;
   readonly maxBacklog?: number | undefined;
-  readonly missed: readonly (Threshold & { readonly value: number | null })[];
+  readonly limits?: readonly ThresholdResult[];
+  readonly missed: readonly Omit<ThresholdResult, 'held'>[];
 }
 
 /** The capacity of a cell with `--rate auto` is between `low` and `high` per second. */

@@ -1,4 +1,32 @@
-/** What an attempt records about the members of a shop, and about the events of its sale. */
+/** What an attempt records about the buyers, the members of the shop, and the events of a sale. */
+
+/** Each buyer is in exactly one of these counts. */
+export interface BuyerCounts {
+  readonly ticket: number;
+  /** For a reason of their own: a taken seat, a declined card, or leaving. */
+  readonly turnedAway: number;
+  readonly failed: number;
+  /** The shop accepted their order, and lost it. */
+  readonly lost: number;
+  /** They still waited when the test was interrupted, or when its check gave up. */
+  readonly unfinished: number;
+}
+
+/** The buyers who ordered in one second. A time is null if there is no buyer for it. */
+export interface TicketPoint {
+  readonly ticketP99Ms: number | null;
+  /** Of those who got a ticket. */
+  readonly longestTicketMs: number | null;
+  readonly failedBuyers: number;
+  readonly lostBuyers: number;
+}
+
+/** One step of a fault, such as `pause:redis`, until its process ran again. The times count from the first buyer. */
+export interface FaultSpan {
+  readonly name: string;
+  readonly fromMs: number;
+  readonly toMs: number | null;
+}
 
 /** The mean of the fifth of some times around their median, and that of their slowest 5 %. */
 export interface Times {

@@ -1,19 +1,20 @@
 /** The figures and thresholds of a load test. Unlike an experiment, it has latencies however few or slow the orders were. */
 import type { OrderStage } from '@seatlog/contracts';
 import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
-import type { Attempt, Run } from '../run-folder/attempt.ts';
+import type { Attempt, Run, ThresholdResult } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
 import { ackedPerSecond, figureOf } from './attempt-figures.ts';
 import type { Cell } from './cell.ts';
 import { mostSoldMsOf } from './most-sold.ts';
+import { NEVER_MS } from './numbers.ts';
 import { sum } from './sum.ts';
 
-type Load = Pick<Attempt, 'counts' | 'latencyMs' | 'failures' | 'figures' | 'seconds'>;
+type Load = Pick<Attempt, 'buyers' | 'counts' | 'latencyMs' | 'failures' | 'figures' | 'seconds'>;
 
 const latency =
   (quantile: 'p50' | 'p95' | 'p99' | 'p999' | 'max') =>
-  ({ latencyMs: { fromSchedule } }: Load): number | undefined =>
-    fromSchedule?.count ? fromSchedule[quantile] : undefined;
+  ({ latencyMs: { fromSchedule }, buyers }: Load): number | undefined =>
+    fromSchedule?.count || buyers ? fromSchedule?.[quantile] : undefined;
 
 const failed = ({ failures = [] }: Load): number => sum(failures.map(({ count }) => count));
 
@@ -23,7 +24,8 @@ const figure =
     figures[name];
 
 /** Includes the buyers who could not start. */
-const failedBuyers = ({ figures, counts }: Load): number => (figures['failedBuyers'] ?? 0) + counts.dropped;
+const failedBuyers = ({ buyers, figures, counts }: Load): number =>
+  buyers?.failed ?? (figures['failedBuyers'] ?? 0) + counts.dropped;
 
 /** Known for each step of a search. An arrival that was dropped counts as a failed request. */
 export const loadReaders = {
@@ -45,36 +47,54 @@ export const loadReaders = {
   confirmedPerSecond: figure('confirmedPerSecond'),
   confirmMinMs: figure('confirmMinMs'),
   confirmP50Ms: figure('confirmP50Ms'),
+  confirmP95Ms: figure('confirmP95Ms'),
   confirmP99Ms: figure('confirmP99Ms'),
   confirmMaxMs: figure('confirmMaxMs'),
   maxBacklog: figure('maxBacklog'),
-  backlogGrowthShare: figure('backlogGrowthShare'),
+  drainMs: figure('drainMs'),
+  noTicketMs: figure('noTicketMs'),
   stallMs: figure('stallMs'),
 } satisfies Readonly<Record<string, (load: Load) => number | undefined>>;
 
-export interface ThresholdResult extends Threshold {
-  /** null if it was not measured, which misses the threshold. */
-  readonly value: number | null;
-  readonly held: boolean;
+/** A limit on one of these figures replaces the default on any other of its group. */
+const ALIKE = [/^confirm(P\d+|Max)Ms$/, /^failedBuyer(s|Share)$/];
+
+/** Returns the user's limits, and the defaults that these do not replace. */
+export function limitsOf(
+  { thresholds }: Pick<LoadPlan, 'thresholds'>,
+  { defaultLimits = [] }: Pick<Attempt, 'defaultLimits'>,
+): Threshold[] {
+  const isReplaced = ({ name }: Threshold): boolean =>
+    thresholds.some((own) => own.name === name || ALIKE.some((group) => group.test(own.name) && group.test(name)));
+  return [...defaultLimits.filter((one) => !isReplaced(one)), ...thresholds];
 }
 
+/** Leaves out a default whose figure the test does not have, such as a step that no fan took. */
 export function judgeThresholds(thresholds: readonly Threshold[], load: Load | Attempt): ThresholdResult[] {
   return thresholds.flatMap((threshold) => {
     const { name, operator, limit } = threshold;
     const value = valueOf(name, load) ?? null;
     const isOnSide = value !== null && (operator.startsWith('<') ? value < limit : value > limit);
     const held = isOnSide || (value === limit && operator.endsWith('='));
-    return threshold.isDefault && (held || value === null) ? [] : { ...threshold, value, held };
+    return threshold.isDefault && value === null ? [] : { ...threshold, value, held };
   });
 }
 
 export const stageFigure = (stage: OrderStage): string => `${stage.id}StageMs`;
+
+/** Only fans who got a ticket have this time, so it does not stand for a percentile that falls on the others. */
+function ofAllFans({ buyers, figures }: Attempt, percent: number): number | undefined {
+  const { ticket = 0, failed = 0, lost = 0 } = buyers ?? {};
+  return 100 * ticket < percent * (ticket + failed + lost) ? NEVER_MS : figures[`payToTicketP${percent}Ms`];
+}
 
 /** Known only for a whole test. */
 const testReaders = {
   limitPerSecond: (attempt) => attempt.steps && (limitOf(attempt).held?.offeredPerSecond ?? 0),
   mostSoldMs: mostSoldMsOf,
   buyers: ({ counts }) => counts.offered,
+  payToTicketP50Ms: (attempt) => ofAllFans(attempt, 50),
+  payToTicketP99Ms: (attempt) => ofAllFans(attempt, 99),
   takenSeats: ({ counts, figures }) =>
     Math.max(0, (counts.refused['SEAT_TAKEN'] ?? 0) - (figures['soldOutBuyers'] ?? 0)),
   // The shop reports a failure of the provider as a decline too.
@@ -106,17 +126,51 @@ export function limitOf({ steps = [] }: Pick<Attempt, 'steps'>) {
 const outcomes = ['failed-check', 'no-result', 'missed-threshold', 'inconclusive', 'passed', 'interrupted'] as const;
 export type LoadOutcome = (typeof outcomes)[number];
 
-/** Unlike an experiment, a load test also fails if its settings allow the damage. */
+/** The damage that the audit has found or cannot rule out. `isPermitted`: the settings allow it, as acks=1 allows a loss. */
+function damagesOf({ verdict }: Attempt) {
+  const { undecided: _, ...damages } = verdict;
+  return Object.entries(damages).flatMap(([name, { found, expected }]) =>
+    found === 0 ? [] : { name, isPermitted: found !== null && expected !== 'none' },
+  );
+}
+
+/** Damage fails the check even if the settings permit it, unless the user has also set a limit for it. */
 export function outcomeOf(load: LoadPlan, attempt: Attempt): LoadOutcome {
   if (attempt.status === 'failed') return 'no-result';
   if (attempt.isInterrupted) return 'interrupted';
-  const { undecided: _, ...damages } = attempt.verdict;
-  if (attempt.violations.length > 0 || Object.values(damages).some(({ found }) => found !== 0)) return 'failed-check';
+  const hasLimit = (name: string): boolean => load.thresholds.some((one) => one.name === name);
+  const isDamaged = damagesOf(attempt).some(({ name, isPermitted }) => !isPermitted || !hasLimit(name));
+  if (attempt.violations.length > 0 || isDamaged) return 'failed-check';
   const hasHeld = load.findsLimit
     ? limitOf(attempt).held !== undefined
-    : judgeThresholds(load.thresholds, attempt).every(({ held }) => held);
+    : judgeThresholds(limitsOf(load, attempt), attempt).every(({ held }) => held);
   if (!hasHeld) return 'missed-threshold';
   return attempt.fault?.noEffect === undefined ? 'passed' : 'inconclusive';
+}
+
+/** In a list, damage that the value's own settings permit only rules that value out. */
+export function outcomeOfValue(load: LoadPlan, attempts: readonly Attempt[]): LoadOutcome | undefined {
+  const all = attempts.map((attempt) => {
+    const outcome = outcomeOf(load, attempt);
+    const isPermitted = attempt.violations.length === 0 && damagesOf(attempt).every((one) => one.isPermitted);
+    return outcome === 'failed-check' && isPermitted ? 'missed-threshold' : outcome;
+  });
+  return outcomes.find((outcome) => all.includes(outcome));
+}
+
+/** Every repeat must pass. A list passes if one of its values has, and no other has failed its check or could not run. */
+export function outcomeOfRun(run: Omit<Run, 'capacities'>): LoadOutcome {
+  const { load, cells } = run.plan;
+  const main = mainAttempt(run);
+  if (load === undefined || main === undefined) return 'no-result';
+  const [worst, isCutShort] = [outcomeOf(load, main), wasInterrupted(run)];
+  if (cells.length === 1) return worst === 'passed' && isCutShort ? 'interrupted' : worst;
+  const ofValues = [...Map.groupBy(run.attempts, ({ cell }) => cell).values()].map((own) => outcomeOfValue(load, own));
+  const decisive = ['failed-check', 'no-result', 'interrupted', 'passed', 'inconclusive'] as const;
+  return (
+    decisive.find((outcome) => (outcome === 'interrupted' ? isCutShort : ofValues.includes(outcome))) ??
+    'missed-threshold'
+  );
 }
 
 /** Returns the repeat that the report describes: among those with the worst outcome, the one with the median latency. */

@@ -1,5 +1,11 @@
 /** Number formats that verdicts and reports share. */
 
+/** The time of a buyer who failed or was lost. It is a number, because a program would compare null like 0. */
+export const NEVER_MS = 1e9;
+
+/** Also true for the median of `NEVER_MS` and a real time. */
+export const isNever = (name: string, value: number): boolean => name.endsWith('Ms') && value >= NEVER_MS / 2;
+
 /** Rounds to three significant digits, but keeps all digits before the point. */
 export function formatNumber(value: number): string {
   const digits = Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 };
@@ -16,6 +22,7 @@ export function unitOf(name: string, magnitude: number): readonly [unit: string,
 }
 
 export function formatValue(name: string, value: number): string {
+  if (isNever(name, value)) return 'never';
   const [unit, factor] = unitOf(name, value);
   return `${formatNumber(value * factor)}${unit}`;
 }
@@ -25,7 +32,7 @@ export const formatMs = (ms: number): string => formatValue('Ms', ms);
 /** For times that can be minutes. */
 export function duration(ms: number): string {
   const seconds = Math.round(ms / 1000);
-  return seconds < 100 ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+  return seconds < 100 || isNever('Ms', ms) ? formatMs(ms) : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
 /** The progress of a rehearsal says this as soon as it is known. */

@@ -1,18 +1,20 @@
 /** A load test with a list, such as `--partitions 1,2,4`, has one row for each value. Pure. */
 import { CONFIDENCE, MIN_SAMPLES } from '@seatlog/view-contracts/noise';
 import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
-import type { Run } from '../../engine/run-folder/attempt.ts';
+import type { Run, ThresholdResult } from '../../engine/run-folder/attempt.ts';
+import type { BuyerCounts } from '../../engine/run-folder/sale-facts.ts';
 import { compareValues } from '../../engine/statistics/compare-values.ts';
-import { mainAttempt } from '../../engine/statistics/load-figures.ts';
+import { type LoadOutcome, mainAttempt, outcomeOfRun, outcomeOfValue } from '../../engine/statistics/load-figures.ts';
 import { median } from '../../engine/statistics/median.ts';
+import { isNever } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { formatInterval, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
-import { countSentence } from './verdict.ts';
+import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText } from './verdict.ts';
 
-/** Workers also keep up if the shop turns its buyers away. */
-const MAX_FAILED_SHARE = 0.01;
-const SIZES = ['workers', 'partitions'] as const;
+/** Fewer of these cost less. The values of any other setting have no order, such as those of acks. */
+const SIZES = ['workers', 'partitions', 'apis', 'brokers'] as const;
+const isSize = (name: string): boolean => SIZES.some((size) => size === name);
 
 export interface ValueRow {
   /** Such as `--workers 4`. */
@@ -22,10 +24,14 @@ export interface ValueRow {
   readonly tests: number;
   /** The test that stands for this value where medians make no sense. */
   readonly repeat: number;
+  /** Whether all its tests met all limits. */
+  readonly met: boolean;
+  /** Those of the test that stands for it, which is its worst. */
+  readonly thresholds: readonly ThresholdResult[];
+  /** In all its tests together. */
+  readonly buyers: BuyerCounts | null;
   /** In all its tests together. Null if one of them could not tell. */
   readonly lost: number | null;
-  /** The tests in which the workers kept up. Null if that does not apply. */
-  readonly keptUp: number | null;
   /** The medians of its tests. */
   readonly figures: Readonly<Record<string, number>>;
 }
@@ -39,13 +45,12 @@ interface Ratio {
   readonly own: number;
   readonly interval: readonly number[];
   readonly samples: number;
-  readonly of: 'tests' | 'bursts';
 }
 
 export interface Comparison {
   readonly values: readonly ValueRow[];
-  /** Only in a complete list of workers or partitions. Null if no value kept up. */
-  readonly smallestKeptUp?: string | null;
+  /** The values that met all limits, without those that a smaller one makes needless. */
+  readonly answer: readonly string[];
   readonly ratios: readonly Ratio[];
 }
 
@@ -54,26 +59,28 @@ export function comparisonOf(run: Run, tests: readonly TestResult[]): Comparison
   const testsOf = (cell: PlannedCell): TestResult[] => tests.filter(({ value }) => value === flagsOf(plan, cell));
   const values = plan.cells.flatMap((cell) => {
     const shown = mainAttempt({ plan, attempts: run.attempts.filter((attempt) => attempt.cell === cell.cell) });
-    return shown
-      ? { value: flagsOf(plan, cell), label: plainLabel(plan, cell), repeat: shown.round, ...rowOf(testsOf(cell)) }
-      : [];
+    if (shown === undefined) return [];
+    const own = testsOf(cell);
+    const row = rowOf(
+      own,
+      own.find(({ repeat }) => repeat === shown.round),
+    );
+    return { value: flagsOf(plan, cell), label: plainLabel(plan, cell), repeat: shown.round, ...row };
   });
   const ratios = compareValues(run).flatMap(({ to, changes, samples }) =>
     changes.flatMap(({ name: figure, before: first, after: own, interval }): Ratio[] => {
-      const of = run.turns?.length ? 'bursts' : 'tests';
-      return interval ? [{ value: flagsOf(plan, to), figure, first, own, interval, samples, of }] : [];
+      const hasRatio = interval && !isNever(figure, Math.max(first, own));
+      return hasRatio ? [{ value: flagsOf(plan, to), figure, first, own, interval, samples }] : [];
     }),
   );
-  const isAboutSize =
-    plan.dimensions.every(({ name }) => SIZES.some((size) => size === name)) &&
-    values.length === plan.cells.length &&
-    tests.every(({ keptUp, check }) => keptUp !== null && check !== null);
-  const smallest = plan.cells
-    .toSorted(({ settings: a }, { settings: b }) => a.workers - b.workers || a.partitions - b.partitions)
-    .find((cell) =>
-      testsOf(cell).every(({ keptUp, figures }) => keptUp && (figures['failedBuyerShare'] ?? 0) < MAX_FAILED_SHARE),
+  const passed = plan.cells.filter((cell) => values.some(({ value, met }) => met && value === flagsOf(plan, cell)));
+  const isSmaller = (a: PlannedCell, b: PlannedCell): boolean =>
+    a !== b &&
+    plan.dimensions.every(({ name }) =>
+      isSize(name) ? Number(a.settings[name]) <= Number(b.settings[name]) : a.settings[name] === b.settings[name],
     );
-  return { values, ...(isAboutSize && { smallestKeptUp: smallest ? flagsOf(plan, smallest) : null }), ratios };
+  const smallest = passed.filter((cell) => !passed.some((other) => isSmaller(other, cell)));
+  return { values, answer: smallest.map((cell) => flagsOf(plan, cell)), ratios };
 }
 
 /** Returns null if any count is unknown. */
@@ -81,15 +88,17 @@ function totalOf(counts: readonly (number | null)[]): number | null {
   return counts.includes(null) ? null : sum(counts.map(Number));
 }
 
-export function rowOf(tests: readonly TestResult[]): Omit<ValueRow, 'value' | 'label' | 'repeat'> {
+export function rowOf(tests: readonly TestResult[], shown = tests[0]): Omit<ValueRow, 'value' | 'label' | 'repeat'> {
   const figures = Map.groupBy(
     tests.flatMap((test) => Object.entries(test.figures)),
     ([name]) => name,
   );
   return {
     tests: tests.length,
+    met: tests.every(({ outcome }) => outcome === 'passed'),
+    thresholds: shown?.thresholds ?? [],
+    buyers: addBuyers(tests),
     lost: totalOf(tests.map(({ orders }) => orders.lost)),
-    keptUp: totalOf(tests.map(({ keptUp }) => (keptUp === null ? null : Number(keptUp)))),
     figures: Object.fromEntries([...figures].map(([name, all]) => [name, median(all.map(([, value]) => value))])),
   };
 }
@@ -108,40 +117,69 @@ function plainLabel({ dimensions }: Plan, { settings }: PlannedCell): string {
   return dimensions.map(({ name }) => labels[name] ?? `${name.replaceAll('-', ' ')} ${settings[name]}`).join(', ');
 }
 
-export function listVerdict({ smallestKeptUp, values, ratios }: Comparison, tests: readonly TestResult[]): string[] {
+/** `tests` are those of `run.attempts`. The first element is the headline. */
+export function listVerdict(run: Run, comparison: Comparison, tests: readonly TestResult[]): string[] {
   if (tests.length === 0) return ['The comparison has no result yet.'];
-  const orders = {
-    accepted: sum(tests.map((test) => test.orders.accepted)),
-    confirmed: totalOf(tests.map((test) => test.orders.confirmed)),
-    lost: totalOf(tests.map((test) => test.orders.lost)),
-    soldTwice: totalOf(tests.map((test) => test.orders.soldTwice)),
-  };
-  const total = `In ${plural(tests.length, 'test')}: ${countSentence({ orders })}`;
-  const failed = values.flatMap(({ value, repeat, tests: count }) => {
-    const test = tests.find((one) => one.value === value && one.repeat === repeat);
-    if (test === undefined || test.outcome === 'passed') return [];
-    const { problems, verdict, disturbances } = test;
-    const sentences = problems.length > 0 ? problems : verdict.filter((sentence) => !disturbances.includes(sentence));
-    return `With ${value}${count > 1 ? `, in test ${repeat}` : ''}: ${sentences.join(' ')}`;
+  const { values, ratios } = comparison;
+  const shown = values.flatMap(({ value, repeat, tests: count }) => {
+    const index = tests.findIndex((one) => one.value === value && one.repeat === repeat);
+    const [test, attempt] = [tests[index], run.attempts[index]];
+    const beginning = `With ${value}${count > 1 ? `, in test ${repeat}` : ''}:`;
+    return test && attempt ? { test, attempt, beginning } : [];
   });
-  const repeats = values.some((value) => value.tests > 1) ? ' in all its tests' : '';
-  const rule = `with less than ${formatPercent(MAX_FAILED_SHARE)} of the buyers failing`;
-  const size =
-    smallestKeptUp === undefined
-      ? []
-      : [
-          smallestKeptUp
-            ? `${smallestKeptUp} is the smallest value that kept up${repeats}, ${rule}.`
-            : `No value kept up${repeats} ${rule}.`,
-        ];
+  const [costliest] = shown.toSorted(
+    (a, b) => (b.test.figures['noTicketMs'] ?? 0) - (a.test.figures['noTicketMs'] ?? 0),
+  );
+  const fault =
+    costliest && faultSentence(costliest.test, costliest.attempt).replace(/\.$/, ` with ${costliest.test.value}.`);
+  const ofValues = shown.flatMap(({ test, attempt, beginning }) => {
+    const missed = test.thresholds.filter(({ held }) => !held).map(thresholdText);
+    if (test.outcome !== 'passed' && (test.outcome !== 'missed-threshold' || test.steps.length > 0))
+      return `${beginning} ${[test.verdict[0], ...(test.problems.length > 0 ? test.problems : test.verdict.slice(1, 2))].join(' ')}`;
+    const cost = attempt.fault ? [faultSentence(test, attempt), buyerSentence([test])] : [];
+    const sentences = [...cost, ...(missed.length > 0 ? [`Missed: ${missed.join('; ')}.`] : [])];
+    return sentences.length > 0 ? `${beginning} ${sentences.join(' ')}` : [];
+  });
   const disturbed = tests.filter(({ disturbances }) => disturbances.length > 0).length;
   return [
-    ...(tests.some(({ problems }) => problems.length > 0) ? [total, ...failed, ...size] : [...size, total, ...failed]),
+    [answerOf(run, comparison), fault, buyerSentence(tests)].filter(Boolean).join(' '),
+    ...ofValues,
+    ...new Set(run.attempts.filter((one) => one.fault?.lostQuorum).flatMap(faultRemarks)),
     ...ratioSentences(values[0]?.value ?? '', ratios),
     ...(disturbed > 0
       ? [`${disturbed} of ${plural(tests.length, 'test')} were disturbed, as the conditions say.`]
       : []),
   ];
+}
+
+function answerOf(run: Run, { values, answer }: Comparison): string {
+  const { load, cells, dimensions, order } = run.plan;
+  const having = (outcome: LoadOutcome): string => {
+    const own = cells.filter(
+      ({ cell }) =>
+        load &&
+        outcomeOfValue(
+          load,
+          run.attempts.filter((one) => one.cell === cell),
+        ) === outcome,
+    );
+    return listOf(
+      own.map((cell) => flagsOf(run.plan, cell)),
+      'and',
+    );
+  };
+  const outcome = outcomeOfRun(run);
+  if (outcome === 'failed-check') return `The check failed with ${having(outcome)}.`;
+  if (outcome === 'no-result') return `There is no result with ${having(outcome)}.`;
+  if (outcome === 'interrupted')
+    return `The run was interrupted after ${run.attempts.length} of ${order.length} tests.`;
+  if (outcome === 'inconclusive') return `No value passed, and the test of ${having(outcome)} is inconclusive.`;
+  if (answer.length === 0) return 'No value met all limits.';
+  if (values.every(({ thresholds }) => thresholds.length === 0)) return 'The check passed.';
+  const [names, isOne] = [listOf(answer, 'and'), answer.length === 1];
+  if (dimensions.some(({ name }) => isSize(name)))
+    return `${names} ${isOne ? 'is the smallest value' : 'are the smallest values'} that met all limits.`;
+  return answer.length === values.length ? 'All values met all limits.' : `Only ${names} met all limits.`;
 }
 
 function ratioSentences(first: string, ratios: readonly Ratio[]): string[] {
@@ -150,13 +188,13 @@ function ratioSentences(first: string, ratios: readonly Ratio[]): string[] {
       (one) =>
         `${saleLabel(one.figure)} ${formatValue(one.figure, one.own)} against ${formatValue(one.figure, one.first)} (${formatInterval(one.interval)})`,
     );
-    const evidence = `${own[0]?.samples} ${own[0]?.of} of each, with ${formatPercent(CONFIDENCE)} intervals`;
+    const evidence = `${own[0]?.samples} tests of each, with ${formatPercent(CONFIDENCE)} intervals`;
     return `${value} against ${first}, in ${evidence}: ${figures.join(', ')}.`;
   });
 }
 
 /** Says once what all tests share, and names the values for the rest. */
-export function listConditions({ plan, turns }: Run, tests: readonly TestResult[]): string[] {
+export function listConditions({ plan }: Run, tests: readonly TestResult[]): string[] {
   const all = tests.flatMap(({ value, disturbances, conditions }) =>
     [...disturbances, ...conditions].map((text) => ({ value: value ?? '', text })),
   );
@@ -165,10 +203,9 @@ export function listConditions({ plan, turns }: Run, tests: readonly TestResult[
     .map(([text, own]) =>
       own.length >= tests.length ? text : `With ${listOf([...new Set(own.map(({ value }) => value))], 'and')}: ${text}`,
     );
-  const method = turns?.length
-    ? 'The table has whole tests. In a burst, an idle shop gets buyers for a moment. It has no backlog then, so its figures differ.'
-    : plan.rounds < MIN_SAMPLES
+  const method =
+    plan.rounds < MIN_SAMPLES
       ? `An interval needs at least ${MIN_SAMPLES} tests of each value, which --repeats sets.`
-      : 'The table has the total of the lost orders, and the medians of the other figures.';
+      : 'The tables have the worst test for the limits, the totals of the buyers, and the medians of the other figures.';
   return [method, ...texts];
 }

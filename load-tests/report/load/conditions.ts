@@ -50,6 +50,8 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
     shopText(load?.target, settings, attempt),
     simulated && `Simulated: ${simulated}.`,
     checkText(attempt),
+    attempt.buyers === undefined &&
+      'This test did not record the outcome of each buyer, so its times count only accepted orders.',
     attempt.timeline === undefined &&
       'This test did not record its members, or events of the brokers and the database.',
     settings.profile === 'page' &&

@@ -1,5 +1,6 @@
 /** The result of a load test for other programs: JSON, CSV, and the XML that CI servers read. */
 import { terminalText } from '@seatlog/runtime';
+import { sum } from '../../engine/statistics/sum.ts';
 import { csvText } from '../data-reports.ts';
 import type { LoadResult } from './result.ts';
 import type { TestResult } from './test-result.ts';
@@ -19,58 +20,73 @@ export function resultJson(result: object): string {
   });
 }
 
-/** One row for each test. */
-export function resultCsv(result: LoadResult): string {
-  const tests = testsOf(result);
-  const names = [...new Set(tests.flatMap(({ figures }) => Object.keys(figures)))];
-  const rows = tests.map(({ value, repeat, outcome, orders, keptUp, figures, disturbances }) => [
-    ...[value?.replaceAll('--', ''), repeat, outcome, orders.accepted, orders.confirmed, orders.lost, orders.soldTwice],
-    keptUp === null ? null : String(keptUp),
-    ...names.map((name) => (name in figures ? rounded(figures[name] ?? 0) : null)),
-    disturbances.join(' '),
-  ]);
-  const header = ['value', 'repeat', 'outcome', 'accepted', 'confirmed', 'lost', 'soldTwice', 'keptUp'];
-  return csvText([[...header, ...names, 'disturbances'], ...rows]);
+/** One row for each test, by the names of the columns. */
+export function resultRows(result: LoadResult): Record<string, unknown>[] {
+  return testsOf(result).map(({ value, repeat, outcome, buyers, orders, figures, disturbances }) => ({
+    ...{ value: value?.replaceAll('--', ''), repeat, outcome, ...orders },
+    ...Object.fromEntries(Object.entries(buyers ?? {}).map(([name, count]) => [`${name}Buyers`, count])),
+    ...Object.fromEntries(Object.entries(figures).map(([name, figure]) => [name, rounded(figure)])),
+    disturbances: disturbances.join(' '),
+  }));
 }
+
+export function csvOfRows(rows: readonly Record<string, unknown>[]): string {
+  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
+  return csvText([names, ...rows.map((row) => names.map((name) => row[name]))]);
+}
+
+export const resultCsv = (result: LoadResult): string => csvOfRows(resultRows(result));
 
 type Case = readonly [name: string, failure: string | null];
 
+/** XML cannot contain lone surrogates, U+FFFE or U+FFFF, not even as references. */
 const escaped = (text: string): string =>
-  terminalText(text).replaceAll(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  terminalText(text)
+    .toWellFormed()
+    .replaceAll(/[\uFFFE\uFFFF]/g, '\uFFFD')
+    .replaceAll(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-export function junitReport(result: LoadResult): string {
-  const tests = testsOf(result);
-  const cases = tests.flatMap((test) => {
-    const which = [test.value, tests.some(({ repeat }) => repeat > 1) && `test ${test.repeat}`]
-      .filter(Boolean)
-      .join(', ');
-    return casesOf(test).map(([name, failure]): Case => [which ? `${which}: ${name}` : name, failure]);
-  });
-  if (!result.ok && cases.every(([, failure]) => failure === null))
-    cases.push(['the load test runs', result.verdict.join(' ')]);
-  const failures = cases.filter(([, failure]) => failure !== null).length;
-  const seconds = tests.reduce((total, { figures }) => total + (figures['sellingMs'] ?? 0) / 1000, 0);
-  const counts = `tests="${cases.length}" failures="${failures}" errors="0" time="${rounded(seconds)}"`;
-  const lines = cases.map(([name, failure]) => {
-    const start = `    <testcase classname="seatlog.load" name="${escaped(name)}"`;
-    return failure === null ? `${start}/>` : `${start}><failure message="${escaped(failure)}"/></testcase>`;
-  });
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites ${counts}>`,
-    `  <testsuite name="seatlog load" ${counts}>`,
-    ...lines,
+export const junitReport = (result: LoadResult): string => junitSuites([{ name: 'seatlog load', result }]);
+
+export function junitSuites(suites: readonly { readonly name: string; readonly result: LoadResult }[]): string {
+  const countsOf = (results: readonly LoadResult[]): string => {
+    const cases = results.flatMap(casesOfRun);
+    const failures = cases.filter(([, failure]) => failure !== null).length;
+    const seconds = sum(results.flatMap(testsOf).map(({ figures }) => (figures['sellingMs'] ?? 0) / 1000));
+    return `tests="${cases.length}" failures="${failures}" errors="0" time="${rounded(seconds)}"`;
+  };
+  const lines = suites.flatMap(({ name: suite, result }) => [
+    `  <testsuite name="${escaped(suite)}" ${countsOf([result])}>`,
+    ...casesOfRun(result).map(([name, failure]) => {
+      const start = `    <testcase classname="seatlog.load" name="${escaped(name)}"`;
+      return failure === null ? `${start}/>` : `${start}><failure message="${escaped(failure)}"/></testcase>`;
+    }),
+    `    <system-out>${escaped(result.verdict.join(' '))}</system-out>`,
     '  </testsuite>',
-    '</testsuites>\n',
-  ].join('\n');
+  ]);
+  const counts = countsOf(suites.map(({ result }) => result));
+  return ['<?xml version="1.0" encoding="UTF-8"?>', `<testsuites ${counts}>`, ...lines, '</testsuites>\n'].join('\n');
+}
+
+/** A list is one case, because its values are expected to differ. */
+function casesOfRun(result: LoadResult): Case[] {
+  const failure = result.ok ? null : result.verdict.join(' ');
+  if (result.comparison) return [['a value meets all limits', failure]];
+  const tests = testsOf(result);
+  const cases = tests.flatMap((test) =>
+    casesOf(test).map(([name, own]): Case => [tests.length > 1 ? `test ${test.repeat}: ${name}` : name, own]),
+  );
+  return failure !== null && cases.every(([, own]) => own === null)
+    ? [...cases, ['the load test runs', failure]]
+    : cases;
 }
 
 function casesOf({ outcome, verdict, problems, thresholds, steps }: TestResult): Case[] {
   if (['no-result', 'inconclusive', 'interrupted'].includes(outcome))
     return [['the load test runs', verdict.join(' ')]];
-  const checks: Case = ['the sale is correct', problems.join(' ') || null];
+  const checks: Case = ['the sale is correct', outcome === 'failed-check' ? problems.join(' ') : null];
   if (steps.length > 0)
-    return [checks, ['a rate meets the thresholds', steps.some(({ held }) => held) ? null : verdict.join(' ')]];
+    return [checks, ['a rate meets all limits', steps.some(({ held }) => held) ? null : verdict.join(' ')]];
   return [
     checks,
     ...thresholds.map((one): Case => [`${one.name}${one.operator}${one.limit}`, one.held ? null : thresholdText(one)]),

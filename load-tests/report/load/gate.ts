@@ -5,7 +5,8 @@ import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import { FAN_STEPS } from '../../engine/run-folder/rehearsal.ts';
 import { ExitCode } from '../../engine/runner/exit-code.ts';
 import { changesBetween, isComplete, kindOf } from '../../engine/statistics/compare-values.ts';
-import { judgeThresholds, stageFigure } from '../../engine/statistics/load-figures.ts';
+import { judgeThresholds, limitsOf, stageFigure } from '../../engine/statistics/load-figures.ts';
+import { isNever } from '../../engine/statistics/numbers.ts';
 import {
   formatInterval,
   formatNumber,
@@ -50,6 +51,9 @@ const COMPARED = {
   fans: ['failedBuyerShare', 'errorFans', 'mostSoldMs', ...ofSteps('P50'), ...ofSteps('P99')],
   search: ['limitPerSecond'],
 };
+
+/** A p99 rests on a few orders, and captures wait for timers. Both can fail a comparison, but not leave it undecided. */
+const ROUGH = /99Ms$|^captureStageMs$/;
 
 const EXIT_CODES = {
   'new-failure': ExitCode.UNEXPECTED,
@@ -215,7 +219,7 @@ function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], toler
         after,
         allowed: worstAllowed(name, before, tolerance),
         interval,
-        answer: answer === 'same' ? 'not worse' : answer === 'undecided' && name.endsWith('99Ms') ? null : answer,
+        answer: answer === 'same' ? 'not worse' : answer === 'undecided' && ROUGH.test(name) ? null : answer,
       };
     },
   );
@@ -223,7 +227,7 @@ function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], toler
 
 /** Describes the thresholds of the later test that it missed, and that every earlier repeat would have held. */
 function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after: readonly Attempt[]): string[] {
-  return (load === undefined || load.findsLimit ? [] : load.thresholds).flatMap((threshold) => {
+  return (load === undefined || load.findsLimit ? [] : limitsOf(load, after[0] ?? {})).flatMap((threshold) => {
     const [earlier, later] = [before, after].map((attempts) =>
       attempts.flatMap((attempt) => judgeThresholds([threshold], attempt)).find(({ held }) => !held),
     );
@@ -252,7 +256,7 @@ function judge(
   );
   const problems = [
     ...(worse.length > 0 ? [`The later test is worse: ${listOf(worse, 'and')}.`] : []),
-    ...missed.map((text) => `Only the later test missed a threshold: ${text}.`),
+    ...missed.map((text) => `Only the later test missed a limit: ${text}.`),
   ];
   if (problems.length > 0) return ['worse', ...problems];
   if (figures.every(({ interval }) => interval === null))
@@ -272,7 +276,7 @@ export function terminalLoadComparison(comparison: LoadComparison, isResultLast 
   const rows = figures.map(({ name, label, before, after, allowed, interval, answer }) => [
     label,
     ...[before, after, allowed].map((value) => formatValue(name, value)),
-    interval && before > 0 ? formatInterval(interval) : '–',
+    interval && before > 0 && !isNever(name, Math.max(before, after)) ? formatInterval(interval) : '–',
     answer === 'worse' ? '✗ worse' : (answer ?? ''),
   ]);
   const table = alignedText([

@@ -30,7 +30,7 @@ export function htmlLoadReport(result: LoadResult): Markup {
   const { name, createdAt, command, comparison, conditions } = result;
   const [first = '', ...others] = result.verdict;
   const introduction = html`<p class="badges">${BADGES[markOf(result)]}</p><h1>${unbrokenFlags(unbrokenUnits(first))}</h1>
-    <p class="lead">${withCode(others.join(' '))} ${result.hints.map((hint) => html`<b>${unbrokenFlags(hint)}</b>`)}</p>
+    <p class="lead">${withCode(others.join(' '))}</p>
     <pre>${unbrokenFlags(command)}</pre>`;
   return page(name, `Load test · ${createdAt.slice(0, 16).replace('T', ' ')} UTC`, introduction, [
     sectionsOf(result, MAX_ROWS).map((one) => sectionOf(one, result)),

@@ -1,26 +1,40 @@
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { FAN_THRESHOLDS } from '../../engine/plan/load-plan.ts';
+import { parseThreshold } from '../../engine/plan/load-plan.ts';
 import { defaultSettings } from '../../engine/plan/settings.ts';
 import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import type { FoundPace } from '../../engine/run-folder/rehearsal.ts';
 import { normal } from '../../engine/statistics/difference.ts';
+import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
 import { disturbed, outcome, syntheticList, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
+import { defaultLimits } from '../../levels/sale/verdict/default-limits.ts';
 import { withEffect } from '../../levels/sale/verdict/sale-verdict.ts';
 import { renderReport, reportFormats } from '../render-report.ts';
+import { junitReport, resultCsv } from './data.ts';
 import { compareLoads } from './gate.ts';
 import { loadResultOf, markOf } from './result.ts';
 import { terminalLoadReport } from './text.ts';
 
+function sale(counts: Partial<Attempt['buyers']> = {}, confirmP99Ms = 100): Partial<Attempt> {
+  const { turnedAway = 0, failed = 0, lost = 0, unfinished = 0 } = counts;
+  return {
+    check: 'full',
+    buyers: { ticket: 10_000 - turnedAway - failed - lost - unfinished, turnedAway, failed, lost, unfinished },
+    figures: { confirmP99Ms, noTicketMs: 5200 },
+    verdict: { lost: outcome(lost), oversold: outcome(0) },
+    defaultLimits: defaultLimits(defaultSettings),
+  };
+}
+
+function withLimits(run: Run, ...limits: string[]): Run {
+  return { ...run, plan: { ...run.plan, load: { thresholds: limits.map(parseThreshold), settleMs: 0 } } };
+}
+
 function loadTest(...repeats: Partial<Attempt>[]): Run {
-  const { plan, attempts } = syntheticRun(
-    {},
-    ({ round }) => ({ check: 'full', ...repeats[round - 1] }),
-    repeats.length,
-  );
+  const { plan, attempts } = syntheticRun({}, ({ round }) => ({ ...sale(), ...repeats[round - 1] }), repeats.length);
   const own = attempts.filter(({ twin }) => !twin);
-  const load = { thresholds: repeats[0]?.rehearsal ? FAN_THRESHOLDS : [], settleMs: 0 };
+  const load = { thresholds: [], settleMs: 0 };
   return { plan: { ...plan, level: 'ticketing', order: own, load }, attempts: own, capacities: [] };
 }
 
@@ -31,30 +45,72 @@ function verdictOf(run: Run): string {
 
 const fault = { name: 'kill-leader', atMs: 2000, leaderlessMs: 0, wholeMs: 0, killed: ['broker-1'] };
 const lost = {
+  ...sale({ lost: 2 }),
   verdict: { lost: { ...outcome(2), examples: ['o1'] } },
   shop: { acks: [], acksOfLost: ['all'], partitions: 1 },
 };
 const rehearsal = { seats: { bought: 100, free: 0, held: 0 }, errors: [], gaveUpBecause: null };
-const fans = (figures: Record<string, number>): Partial<Attempt> => ({ figures, rehearsal });
+const fans = (figures: Record<string, number>): Partial<Attempt> => ({
+  figures,
+  rehearsal,
+  defaultLimits: defaultLimits({ ...defaultSettings, profile: 'fans' }),
+});
 
 it.each<[Partial<Attempt>, RegExp]>([
   [
-    { figures: { backlogGrowthShare: 0.01 } },
-    /^0 ✓ 10,000 orders accepted, 0 lost\. 0 of 10,000 buyers failed\. No threshold was missed\. The workers kept up\.$/,
+    sale({ turnedAway: 30, failed: 100 }),
+    /^0 ✓ All limits were met\. Of 10,000 buyers, 9,870 got a ticket, 30 were turned away, 100 failed and 0 were lost\.$/,
   ],
-  [lost, /^1 ✗ 10,000 orders accepted, 2 lost\. 2 accepted orders were lost with acks=all\. For example: o1\./],
-  [{ verdict: { lost: outcome(null) } }, /losses unknown/],
-  [{ figures: { failedBuyers: 3 } }, /^0 ! .* 3 of 10,000 buyers failed/],
-  [{ figures: { backlogGrowthShare: 0.3 } }, /^0 ! .*did not keep up: the backlog grew by 30 %.* the limit is 5 %\.$/],
+  [
+    sale({ failed: 101 }, NEVER_MS),
+    /^99 ✗ 2 of 4 limits were missed\..*failed buyers 1\.01 %.*p99 to the ticket never/,
+  ],
+  [sale({}, 2001), /^99 ✗ 1 of 4 limits was missed/],
+  [lost, /^1 ✗ The check failed\..* 2 were lost\. 2 accepted orders were lost with acks=all\. For example: o1\./],
+  [{ ...sale({ unfinished: 3 }), verdict: { lost: outcome(null) } }, /^1 ✗ .* 0 failed and 3 were still waiting\./],
+  [{ fault }, /^0 ✓ All limits were met\. Leader killed: no ticket for 5\.2 s\. Of 10,000 buyers/],
+  [{ fault: { ...fault, wasController: true } }, /hit the active controller/],
+  [{ fault: { ...fault, name: 'kill-two', lostQuorum: true } }, /took the quorum of the controllers/],
+  [{ figures: { noCaptureMs: 16_000 } }, /no capture of a payment for 16 s/],
   [{ figures: { connectionLimit: 512, heldBackBuyers: 900 } }, /^0 ! .*900 of 10,000 buyers found all 512 connections/],
   [{ generatorDelayP99Ms: 100.3 }, /^0 ✓/],
   [{ generatorDelayP99Ms: 101 }, /^0 ! .*The generator was 101 ms late/],
   [disturbed, /^0 ! .*Other programs used 45 % of the machine/],
   [{ fault: { ...fault, noEffect: 'why' } }, /^2 ! .*The test is inconclusive/],
   [fans({ allTakenMs: 30_000, soldOutMs: 30_000 }), /^0 ✓ .*sold out after 30 s/],
-  [fans({ pageP99Ms: 2100 }), /^99 ✗ .*Missed threshold: p99 of loading the page 2\.1 s, required at most 2 s/],
+  [fans({ pageP99Ms: 2100 }), /^99 ✗ .*Missed limit: p99 of loading the page 2\.1 s, required at most 2 s/],
 ])('L8 the verdict hides no failure: %#', (attempt, expected) => {
   expect(verdictOf(loadTest(attempt))).toMatch(expected);
+});
+
+it.each<[Partial<Attempt>, string[], number]>([
+  [sale({}, 3000), ['confirmP99Ms<4s'], 0],
+  [sale({}, 3000), ['p99Ms<4s'], 99],
+  [
+    { ...sale({ failed: 400 }), figures: { confirmP95Ms: 9, confirmP99Ms: NEVER_MS } },
+    ['failedBuyers<500', 'confirmP95Ms<1s'],
+    0,
+  ],
+  [{ verdict: { lost: outcome(2, 'possible') } }, [], 1],
+  [{ verdict: { lost: outcome(2, 'possible') } }, ['lost<=2'], 0],
+  [{ verdict: { lost: outcome(2) } }, ['lost<=2'], 1],
+])('a limit of the user replaces the default of its kind: %#', (attempt, limits, exitCode) => {
+  expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
+});
+
+it('the default time to the ticket includes the simulated delay of one order', () => {
+  const settings = { ...defaultSettings, 'work-per-seat': 40, 'replica-distance': 30, 'provider-latency': 500 };
+  expect(defaultLimits(settings).at(-1)).toMatchObject({ name: 'confirmP99Ms', limit: 2640 });
+});
+
+it('a stored test without outcomes claims neither outcomes nor limits', () => {
+  const run = loadTest({ figures: { failedBuyers: 7 } });
+  const { buyers: _, defaultLimits: __, ...stored } = run.attempts[0]!;
+  expect(loadResultOf({ ...run, attempts: [stored] })).toMatchObject({
+    verdict: ['The check passed. Of 10,000 buyers, 7 failed. Of 10,000 accepted orders, 0 were lost.'],
+    buyers: null,
+    thresholds: [],
+  });
 });
 
 it('does not take a stored test without a timeline for one without events', () => {
@@ -109,60 +165,65 @@ it('L8 all formats show the same number, and each chart is also a file', async (
       .join()
       .match(/NaN|undefined|Infinity/g),
   ).toBeNull();
-  expect(files['result.json']!.length).toBeLessThan(3000);
+  expect(files['result.json']!.length).toBeLessThan(3500);
 });
 
 describe('a list', () => {
-  const sale = (growth: number, more: Partial<Attempt> = {}): Partial<Attempt> => ({
-    check: 'full',
-    figures: { backlogGrowthShare: growth },
-    ...more,
-  });
+  const slowIf = (isSlow: boolean) => sale({}, isSlow ? 7000 : 300);
 
-  it('L8 names the smallest value that kept up', () => {
-    const run = syntheticList({ workers: [8, 4, 6] }, ({ workers }) => sale(workers < 6 ? 0.11 : 0.01));
-    expect(verdictOf(run)).toMatch(/^0 ✓ --workers 6 is the smallest value that kept up/);
-    expect(verdictOf(syntheticList({ workers: [1, 2] }, () => sale(0.5)))).toMatch(/^0 ! No value kept up/);
-  });
-
-  it('says that a value must keep up in each of its repeats', () => {
-    const { plan, attempts } = syntheticList({ workers: [1, 2] }, () => sale(0));
-    const behind = attempts.map((one) => ({ ...one, ...sale(0.5), round: 2 }));
-    expect(verdictOf({ plan, attempts: [...attempts, ...behind], capacities: [] })).toMatch(
-      /No value kept up in all its tests/,
+  it('L8 names the smallest value that met all limits, and passes', () => {
+    const run = syntheticList({ workers: [8, 4, 6] }, ({ workers }) => slowIf(workers < 6));
+    expect(verdictOf(run)).toMatch(
+      /^0 ✓ --workers 6 is the smallest value that met all limits\. Of 30,000 buyers in 3 tests.*With --workers 4: Missed: p99 to the ticket 7 s/,
     );
+    expect(junitReport(loadResultOf(run))).toContain('failures="0"');
+    expect(verdictOf(withLimits(run, 'confirmP99Ms<0.2s'))).toMatch(/^99 ✗ No value met all limits/);
   });
 
-  it('does not count a value whose shop turned its buyers away', () => {
-    const figures = { backlogGrowthShare: 0, failedBuyers: 5000 };
-    const run = syntheticList({ partitions: [1, 2] }, ({ partitions }) => sale(0, partitions === 1 ? { figures } : {}));
-    expect(loadResultOf(run).comparison?.smallestKeptUp).toBe('--partitions 2');
-  });
-
-  it('L20 begins with its losses, and has no interval for single tests', () => {
-    const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) =>
-      sale(0, acks === '1' ? { ...withLatency(1), verdict: { lost: outcome(7, 'certain') } } : {}),
+  it('names each combination that no smaller one makes needless', () => {
+    const matrix = { workers: [2, 3, 4], partitions: [4, 6], key: ['seat', 'event'] };
+    const run = syntheticList(matrix, ({ workers, partitions, key }) =>
+      slowIf(key === 'event' || workers * partitions < 16),
     );
-    expect(verdictOf(run)).toMatch(/In 2 tests: 20,000 orders accepted, 7 lost\./);
+    expect(loadResultOf(run).comparison?.answer).toEqual([
+      '--workers 3 --partitions 6 --key seat',
+      '--workers 4 --partitions 4 --key seat',
+    ]);
+  });
+
+  it('requires a value to meet the limits in each of its repeats', () => {
+    const { plan, attempts } = syntheticList({ workers: [1, 2] }, () => sale());
+    const slow = attempts.map((one) => ({ ...one, ...slowIf(true), round: 2 }));
+    expect(verdictOf({ plan, attempts: [...attempts, ...slow], capacities: [] })).toMatch(/^99 ✗ No value met/);
+  });
+
+  it('rules out a value whose buyers failed, and shows them in each format', () => {
+    const run = syntheticList({ 'min-isr': [1, 2] }, (one) => ({
+      ...sale({ failed: one['min-isr'] === 2 ? 8551 : 0 }),
+      fault,
+    }));
+    const result = loadResultOf(run);
+    expect(result.verdict[0]).toMatch(
+      /^Only --min-isr 1 met all limits\. Leader killed: no ticket for 5\.2 s.* 8,551 failed/,
+    );
+    for (const text of [terminalLoadReport(result), resultCsv(result), junitReport(result)])
+      expect(text).toMatch(/8,?551/);
+  });
+
+  it.each([
+    ['possible', /^0 ✓ Only --acks all met all limits\..* 7 were lost\./],
+    ['none', /^1 ✗ The check failed with --acks 1\./],
+  ] as const)('L20 with a loss whose expectation is %s', (expected, verdict) => {
+    const loss = { ...sale({ lost: 7 }), verdict: { lost: outcome(7, expected) } };
+    const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => (acks === '1' ? loss : sale()));
+    expect(verdictOf(run)).toMatch(verdict);
     expect(loadResultOf(run).comparison).toMatchObject({ values: [{ lost: 0 }, { lost: 7 }], ratios: [] });
   });
 
-  it('L20 takes its intervals from the bursts', () => {
-    const run = syntheticList({ partitions: [6, 1000] }, () => sale(0));
-    const turns = Array.from({ length: 10 }, (_, index) =>
-      run.plan.cells.map(({ cell }, place) => ({
-        ...{
-          cell,
-          shop: 1 + Math.floor(index / 5),
-          round: index + 1,
-          startMs: 9000 * index,
-          endMs: 9000 * (index + 1),
-        },
-        figures: { offeredPerSecond: 100, ratePerSecond: 100, p50Ms: place === 0 ? 6 : 413 },
-      })),
-    );
-    expect(verdictOf({ ...run, turns: turns.flat() })).toMatch(
-      /--partitions 1000 against --partitions 6, in 10 bursts of each.* 413 ms against 6 ms \(/,
+  it('names no smallest value before all have been tested', () => {
+    const run = syntheticList({ workers: [4, 2] }, () => sale());
+    expect(verdictOf({ ...run, attempts: run.attempts.slice(0, 1) })).toMatch(
+      /^130 ! The run was interrupted after 1 of 2/,
     );
   });
 });
@@ -181,7 +242,7 @@ describe('L20 load compare', () => {
     [latencies(10, 12, 14), latencies(58, 60, 63), 99, /worse: p50/],
     [thrice(withP99(20)), [20, 300, 900].map(withP99), 0, /The interval does not decide the p99 to the response\./],
     [[{}], [lost], 1, /new failure\. 2 accepted orders were lost/],
-    [[fans({ pageP99Ms: 1900 })], [fans({ pageP99Ms: 2100 })], 99, /^Only the later test missed a threshold: p99 of/],
+    [[fans({ pageP99Ms: 1900 })], [fans({ pageP99Ms: 2100 })], 99, /^Only the later test missed a limit: p99 of/],
     [[{ hall }], [{ hall: { seats: 120, freeSeats: 120, checksum: 'b' } }], 2, /differ: hall 12 seats → 120 seats\.$/],
     [[{ details: { seats: 120 } }], [{ hall }], 2, /hall 120 seats → 12 seats/],
     [[{ hall }], [{ hall: { ...hall, checksum: 'b' } }], 2, /seating plan/],

@@ -4,16 +4,19 @@
  */
 import type { Run } from '../../engine/run-folder/attempt.ts';
 import { ExitCode, loadExitCode } from '../../engine/runner/exit-code.ts';
-import { mainAttempt } from '../../engine/statistics/load-figures.ts';
+import { mainAttempt, outcomeOfRun } from '../../engine/statistics/load-figures.ts';
 import { type Comparison, comparisonOf, listConditions, listVerdict } from './comparison.ts';
 import { type TestResult, testResultOf } from './test-result.ts';
 
-/** With several tests, the fields of `TestResult` describe the one with the worst outcome, and among equals the median p99. */
+/** With several tests, `outcome` is that of the run. The other fields of `TestResult` describe the one with the worst outcome, and among equals the median p99. */
 export interface LoadResult extends TestResult {
-  /** Whether the run was complete, its checks passed and its thresholds held. */
+  /** Whether the run was complete, its checks passed, and it met its limits with at least one value. */
   readonly ok: boolean;
   readonly exitCode: number;
   readonly name: string;
+  readonly question: string | null;
+  /** The study that repeats the run. Null if the run did not record it. */
+  readonly file: string | null;
   readonly command: string;
   readonly createdAt: string;
   /** Each test, if there were several. */
@@ -36,21 +39,16 @@ export function loadResultOf(run: Run): LoadResult {
     ok: exitCode === ExitCode.OK,
     exitCode,
     name: plan.name,
+    question: plan.question,
+    file: plan.load?.file ?? null,
     command: plan.command,
     createdAt: plan.createdAt,
     ...main,
-    outcome: isCutShort ? 'interrupted' : main.outcome,
-    verdict: [
-      ...(comparison ? listVerdict(comparison, tests) : [...main.verdict, ...whichTest(main, tests)]),
-      ...interruption,
-    ],
-    ...(comparison && {
-      hints: comparison.values.flatMap(({ value, repeat }) => {
-        const { hints = [] } = tests.find((test) => test.value === value && test.repeat === repeat) ?? {};
-        return hints.map((hint) => `${value}: ${hint}`);
-      }),
-      conditions: listConditions(run, tests),
-    }),
+    outcome: outcomeOfRun(run),
+    verdict: comparison
+      ? listVerdict(run, comparison, tests)
+      : [...main.verdict, ...whichTest(main, tests), ...interruption],
+    ...(comparison && { conditions: listConditions(run, tests) }),
     tests: tests.length > 1 ? tests : [],
     comparison,
   };
@@ -61,13 +59,9 @@ function whichTest({ repeat }: TestResult, tests: readonly TestResult[]): string
   return tests.length > 1 ? [`This was test ${repeat} of ${tests.length}, of which ${passed} passed.`] : [];
 }
 
-/** `!` marks a run that has passed or was not judged, but needs a look. A list expects some of its values to fall behind. */
-export function markOf({ outcome, keptUp, figures, comparison, tests, disturbances }: LoadResult): '✓' | '!' | '✗' {
+/** `!` marks a run that was not judged, or that has passed but was disturbed. */
+export function markOf({ outcome, tests, disturbances }: LoadResult): '✓' | '!' | '✗' {
   if (outcome === 'interrupted' || outcome === 'inconclusive') return '!';
   if (outcome !== 'passed') return '✗';
-  const wasDisturbed = [disturbances, ...tests.map((test) => test.disturbances)].flat().length > 0;
-  const hasFailures = [figures, ...tests.map((test) => test.figures)].some((one) => one['failedBuyers']);
-  const isBehind = comparison ? comparison.values.every((value) => value.keptUp === 0) : keptUp === false;
-  const isSearch = figures['limitPerSecond'] !== undefined;
-  return wasDisturbed || (!isSearch && (hasFailures || isBehind)) ? '!' : '✓';
+  return [disturbances, ...tests.map((test) => test.disturbances)].flat().length > 0 ? '!' : '✓';
 }

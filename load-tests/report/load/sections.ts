@@ -1,6 +1,6 @@
 /** The tables of a report in their order. The terminal, Markdown and HTML only lay them out. Pure. */
-import type { Times } from '../../engine/run-folder/sale-facts.ts';
-import { largestStages, MAX_BACKLOG_GROWTH } from '../../engine/statistics/hints.ts';
+import type { BuyerCounts, Times } from '../../engine/run-folder/sale-facts.ts';
+import { largestStages } from '../../engine/statistics/hints.ts';
 import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
 import { stageTable } from '../stage-charts.ts';
 import type { Table } from '../tables.ts';
@@ -8,7 +8,7 @@ import { rowOf, type ValueRow } from './comparison.ts';
 import { rehearsalFacts, rehearsalSections } from './rehearsal.ts';
 import type { LoadResult } from './result.ts';
 import type { TestResult } from './test-result.ts';
-import { thresholdText } from './verdict.ts';
+import { foundText, requirementText } from './verdict.ts';
 
 export interface Section {
   readonly title: string;
@@ -19,6 +19,8 @@ export interface Section {
   readonly notes?: readonly string[];
   /** `figures` and `stages` are drawn in HTML. `text` has a last column of sentences. */
   readonly style?: 'figures' | 'stages' | 'text';
+  /** It is about single processes, so a page folds it away. */
+  readonly isFolded?: boolean;
 }
 
 export type Fact = readonly [label: string, value: string, remark: string];
@@ -32,88 +34,111 @@ const time = (ms: number | null | undefined): string => (typeof ms === 'number' 
 const percent = (share: number | null | undefined): string => (typeof share === 'number' ? formatPercent(share) : '–');
 const times = (both: Times | null): string => (both ? `${formatMs(both.typicalMs)} / ${formatMs(both.slowMs)}` : '–');
 
-/** A list has one table. `maxRows` limits the tables that can have thousands of rows. */
+/** `maxRows` limits the tables that can have thousands of rows. */
 export function sectionsOf(result: LoadResult, maxRows: number): Section[] {
   const { comparison, tests } = result;
-  if (comparison) return [rowSection('Values', 'value', comparison.values)].filter(hasRows);
+  if (comparison) return rowSections('value', comparison.values).filter(hasRows);
   const repeats = tests.map((test) => ({ value: String(test.repeat), ...rowOf([test]) }));
-  return [...testSections(result, maxRows), rowSection('All tests', 'test', repeats)].filter(hasRows);
+  return [
+    ...testSections(result, maxRows),
+    ...rowSections('test', repeats).map((one) => ({ ...one, title: `${one.title} of all tests` })),
+  ].filter(hasRows);
 }
 
 export function testSections(test: TestResult, maxRows: number): Section[] {
   if (test.figures['buyers'] === undefined) return [];
   const sections: Section[] = [
+    limitSection(test),
     { title: 'Figures', guide: '', style: 'figures', table: [['figure', 'value', ''], ...factsOf(test)] },
-    thresholdSection(test),
     failureSection(test),
     stepSection(test),
     ...(test.rehearsal ? rehearsalSections(test, test.rehearsal, maxRows) : []),
     {
       title: 'Where the time went',
       guide:
-        'The way of an order, until it has both its response and its confirmation. A typical order is the mean of the fifth of the orders around the median. The division between the last two stages is an estimate.',
+        'The way of the accepted orders. A typical order is the mean of the fifth of them around the median time to the ticket, so its stages need not match the median response. The division between the partition and the worker is an estimate.',
       style: 'stages',
       table: stageTable(test.stages),
       notes: largestStages(test.stages),
     },
-    ...memberSections(test, maxRows),
     timelineSection(test, maxRows),
+    ...memberSections(test, maxRows).map((section) => ({ ...section, isFolded: true })),
   ];
   return sections.filter(hasRows);
 }
 
 function factsOf(test: TestResult): Fact[] {
-  const { figures, orders, steps, rehearsal, keptUp } = test;
+  const { figures, orders, steps, rehearsal } = test;
   const value = (name: string): string => (name in figures ? formatValue(name, figures[name] ?? 0) : '–');
   const period =
     steps.length > 0 ? 'in one step' : `${plural(orders.accepted, 'order')} in ${value('sellingMs')} of selling`;
-  const growth = `; it grew by ${value('backlogGrowthShare')} of the orders, and keeping up is below ${formatPercent(MAX_BACKLOG_GROWTH)}`;
   const rates: Fact[] = [
     ['Offered', value('offeredPerSecond'), steps.length > 0 ? 'in one step' : plural(figures['buyers'] ?? 0, 'buyer')],
     ['Accepted', value('ratePerSecond'), period],
     ['Confirmed', value('confirmedPerSecond'), 'while selling'],
   ];
   const facts: (Fact | false)[] = [
+    ...buyerFacts(test),
     ...(rehearsal ? rehearsalFacts(test, rehearsal) : rates),
     ['To the response', `p99 ${value('p99Ms')}`, `p50 ${value('p50Ms')}, slowest ${value('maxMs')}`],
-    [
-      'To the confirmation',
-      `p99 ${value('confirmP99Ms')}`,
-      `p50 ${value('confirmP50Ms')}, slowest ${value('confirmMaxMs')}`,
-    ],
-    ['Backlog', value('maxBacklog'), `orders at most${keptUp === null ? '' : growth}`],
+    ['To the ticket', `p99 ${value('confirmP99Ms')}`, `p50 ${value('confirmP50Ms')}, slowest ${value('confirmMaxMs')}`],
+    ['Peak backlog', value('maxBacklog'), 'drainMs' in figures ? `orders, drained in ${value('drainMs')}` : 'orders'],
     'workersInDatabase' in figures && [
       'In PostgreSQL',
       `${(figures['workersInDatabase'] ?? 0).toFixed(2)} workers`,
       `on average${figures['longestQueryMs'] ? `; longest query seen ${value('longestQueryMs')}` : ''}`,
     ],
     Boolean(figures['limitedPayments']) && ['Provider', value('limitedPayments'), 'payments met its rate limit'],
-    ['Failed buyers', value('failedBuyers'), otherBuyers(figures)],
   ];
   return facts.filter((fact) => fact !== false);
 }
 
-function otherBuyers(figures: TestResult['figures']): string {
-  const counts = Object.entries({
-    noResponseBuyers: 'without a response',
-    dropped: 'not sent',
-    acceptedAfterLeaving: 'accepted after leaving',
-    queuedBuyers: 'queued',
+/** The remarks count some of the reasons, so they need not add up. */
+function buyerFacts({ buyers, figures }: TestResult): Fact[] {
+  const remark = (reasons: Readonly<Record<string, string>>): string =>
+    listOf(
+      Object.entries(reasons).flatMap(([name, what]) =>
+        figures[name] ? `${formatNumber(figures[name])} ${what}` : [],
+      ),
+      'and',
+    );
+  const failed: Fact = [
+    'Failed',
+    optional(figures['failedBuyers']),
+    remark({
+      noResponseBuyers: 'without a response',
+      dropped: 'not sent',
+      acceptedAfterLeaving: 'accepted after leaving',
+    }),
+  ];
+  if (buyers === null) return [failed];
+  const ownReasons = {
     leftBuyers: 'left without paying',
     soldOutBuyers: 'found no free seat',
     takenSeats: 'requests for a taken seat',
     declinedCards: 'cards declined',
-    lateRejections: 'rejected by the database',
-  }).flatMap(([name, what]) => (figures[name] ? `${formatNumber(figures[name])} ${what}` : []));
-  return [`${formatValue('Share', figures['failedBuyerShare'] ?? 0)} of all`, listOf(counts, 'and')]
-    .filter(Boolean)
-    .join('; ');
+  };
+  const unfinished: Fact[] =
+    buyers.unfinished > 0 ? [['Still waiting', formatNumber(buyers.unfinished), 'or lost']] : [];
+  return [
+    ['Got a ticket', formatNumber(buyers.ticket), `of ${plural(figures['buyers'] ?? 0, 'buyer')}`],
+    ['Turned away', formatNumber(buyers.turnedAway), buyers.turnedAway > 0 ? remark(ownReasons) : ''],
+    failed,
+    ['Lost', formatNumber(buyers.lost), 'after their order was accepted'],
+    ...unfinished,
+  ];
 }
 
-function thresholdSection({ thresholds }: TestResult): Section {
-  const rows = thresholds.map((one) => [one.name, `${one.held ? '✓' : '✗'} ${thresholdText(one)}`]);
-  const guide = 'A default threshold is listed only if it was missed.';
-  return { title: 'Thresholds', guide, style: 'text', table: [['name', 'result'], ...rows] };
+const NEVER = '"Never" means that the percentile falls on a buyer who failed or was lost.';
+
+function limitSection({ thresholds }: TestResult): Section {
+  const rows = thresholds.map((one) => [
+    `${saleLabel(one.name)} (${one.name})`,
+    foundText(one),
+    requirementText(one),
+    one.held ? '✓ met' : '✗ missed',
+  ]);
+  return { title: 'Limits', guide: NEVER, table: [['figure', 'value', 'limit', 'result'], ...rows] };
 }
 
 function failureSection({ failures }: TestResult): Section {
@@ -133,10 +158,10 @@ function stepSection({ steps }: TestResult): Section {
     ...[step.p50Ms, step.p99Ms].map(formatMs),
     step.held ? '✓ held' : `✗ ${step.missed.map(({ name }) => saleLabel(name)).join(', ')}`,
   ]);
-  const header = ['buyers/s', 'accepted/s', 'confirmed/s', 'backlog', 'p50', 'p99', 'thresholds'];
+  const header = ['buyers/s', 'accepted/s', 'confirmed/s', 'backlog', 'p50', 'p99', 'limits'];
   return {
     title: 'Steps of the search',
-    guide: 'A step that missed a threshold was tried twice.',
+    guide: 'A step that missed a limit was tried twice.',
     table: [header, ...rows],
   };
 }
@@ -243,28 +268,59 @@ function timelineSection({ timeline }: TestResult, maxRows: number): Section {
   };
 }
 
+const OUTCOMES: Readonly<Record<keyof BuyerCounts, string>> = {
+  ticket: 'got a ticket',
+  turnedAway: 'turned away',
+  failed: 'failed',
+  lost: 'lost',
+  unfinished: 'still waiting',
+};
+
 const COLUMNS = {
-  failedBuyers: 'failed buyers',
+  confirmP50Ms: 'ticket p50',
+  confirmP99Ms: 'p99',
   p50Ms: 'response p50',
   p99Ms: 'p99',
-  confirmP50Ms: 'confirmation p50',
-  confirmP99Ms: 'p99',
-  ratePerSecond: 'accepted',
+  maxBacklog: 'peak backlog',
+  drainMs: 'drained in',
+  noTicketMs: 'no ticket for',
   confirmedPerSecond: 'confirmed',
   limitPerSecond: 'held',
   mostSoldMs: '90 % sold',
-  errorFans: 'saw an error',
 };
 
-/** Losses come first, and then the times to the response and to the confirmation. */
-function rowSection(title: string, first: string, rows: readonly Omit<ValueRow, 'label' | 'repeat'>[]): Section {
-  const columns = Object.entries(COLUMNS).filter(([name]) => rows.some(({ figures }) => name in figures));
-  const body = rows.map(({ value, lost, figures, keptUp, tests }) => [
-    value,
-    lost === null ? '?' : formatNumber(lost),
-    ...columns.map(([name]) => (name in figures ? formatValue(name, figures[name] ?? 0) : '–')),
-    keptUp === null ? '–' : tests > 1 ? `${keptUp} of ${tests}` : keptUp > 0 ? 'yes' : 'no',
-  ]);
-  const guide = `The workers have kept up if the backlog grew by less than ${formatPercent(MAX_BACKLOG_GROWTH)} of the accepted orders.`;
-  return { title, guide, table: [[first, 'lost', ...columns.map(([, heading]) => heading), 'kept up'], ...body] };
+type Row = Omit<ValueRow, 'label' | 'repeat'>;
+
+/** `first` is the heading of the first column. */
+function rowSections(first: string, rows: readonly Row[]): Section[] {
+  const table = (columns: readonly (readonly [heading: string, cell: (row: Row) => string])[]): Table => [
+    [first, ...columns.map(([heading]) => heading)],
+    ...rows.map((row) => [row.value, ...columns.map(([, cell]) => cell(row))]),
+  ];
+  const limited = new Set(rows.flatMap(({ thresholds }) => thresholds.map(({ name }) => name)));
+  const limits = [...limited].map((name) => [saleLabel(name), (row: Row) => limitCell(name, row)] as const);
+  const outcomes = Object.entries(OUTCOMES)
+    .filter(([name]) => name !== 'unfinished' || rows.some(({ buyers }) => buyers?.unfinished))
+    .map(([name, heading]) => [heading, (row: Row) => optional(row.buyers?.[name as keyof BuyerCounts])] as const);
+  const ofStoredRun = [
+    ['failed', ({ figures }: Row) => optional(figures['failedBuyers'])],
+    ['lost orders', ({ lost }: Row) => optional(lost)],
+  ] as const;
+  const figures = Object.entries(COLUMNS)
+    .filter(([name]) => rows.some((row) => name in row.figures))
+    .map(
+      ([name, heading]) =>
+        [heading, (row: Row) => (name in row.figures ? formatValue(name, row.figures[name] ?? 0) : '–')] as const,
+    );
+  return [
+    { title: 'Limits', guide: NEVER, table: table([['passed', ({ met }) => (met ? '✓ yes' : '✗ no')], ...limits]) },
+    { title: 'Buyers', guide: '', table: table(rows.some(({ buyers }) => buyers) ? outcomes : ofStoredRun) },
+    { title: 'Figures', guide: '', table: table(figures) },
+  ];
+}
+
+function limitCell(name: string, { thresholds }: Row): string {
+  const own = thresholds.filter((one) => one.name === name);
+  if (own[0] === undefined) return '–';
+  return `${own.every(({ held }) => held) ? '✓' : '✗'} ${foundText(own[0])} (${own.map(requirementText).join(', ')})`;
 }

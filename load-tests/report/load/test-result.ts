@@ -3,18 +3,24 @@ import type { OrderStage } from '@seatlog/contracts';
 import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
 import { defaultSettings } from '../../engine/plan/settings.ts';
-import type { Attempt, ConfirmationPoint, Failure, LimitStep, SeriesPoint } from '../../engine/run-folder/attempt.ts';
+import type {
+  Attempt,
+  ConfirmationPoint,
+  Failure,
+  LimitStep,
+  SeriesPoint,
+  ThresholdResult,
+} from '../../engine/run-folder/attempt.ts';
 import { FAN_FIGURES, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
-import type { Members, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
+import type { BuyerCounts, FaultSpan, Members, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
 import { failedTrial } from '../../engine/runner/measure-trial.ts';
-import { hintsOf, MAX_BACKLOG_GROWTH } from '../../engine/statistics/hints.ts';
 import {
   hasFigures,
   judgeThresholds,
   limitOf,
+  limitsOf,
   type LoadOutcome,
   outcomeOf,
-  type ThresholdResult,
   valueOf,
 } from '../../engine/statistics/load-figures.ts';
 import { sum } from '../../engine/statistics/sum.ts';
@@ -25,11 +31,11 @@ import { problemsOf, verdictOf } from './verdict.ts';
 /** The figures of every test. A threshold can name each of them. */
 export const LOAD_FIGURES = [
   ...['buyers', 'offeredPerSecond', 'sellingMs', 'ratePerSecond', 'confirmedPerSecond', 'limitPerSecond'],
-  ...['p50Ms', 'p99Ms', 'maxMs', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs'],
-  ...['maxBacklog', 'backlogGrowthShare', 'stallMs', 'requests', 'failed', 'failedShare'],
+  ...['p50Ms', 'p99Ms', 'maxMs', 'confirmP50Ms', 'confirmP95Ms', 'confirmP99Ms', 'confirmMaxMs'],
+  ...['maxBacklog', 'drainMs', 'noTicketMs', 'noCaptureMs', 'stallMs', 'requests', 'failed', 'failedShare'],
   ...['failedBuyers', 'failedBuyerShare', 'noResponseBuyers', 'dropped', 'acceptedAfterLeaving'],
   ...['queuedBuyers', 'leftBuyers', 'soldOutBuyers', 'soldOutShare', 'takenSeats', 'declinedCards', 'lateRejections'],
-  ...['seatsPerSecond', 'workerMsPerSeat', 'workersInDatabase', 'longestQueryMs', 'limitedPayments', 'cpuMsPerOrder'],
+  ...['workersInDatabase', 'longestQueryMs', 'limitedPayments', 'cpuMsPerOrder'],
 ];
 
 const NO_MEMBERS: Members = { workers: [], partitions: [], brokers: [], apis: [] };
@@ -44,19 +50,20 @@ export interface TestResult extends Members {
   readonly outcome: LoadOutcome;
   readonly verdict: readonly string[];
   readonly check: 'outside' | 'full' | null;
+  /** Null if the test did not record them. */
+  readonly buyers: BuyerCounts | null;
   /** Null where the check cannot tell. */
   readonly orders: { readonly accepted: number } & Readonly<Record<'confirmed' | 'lost' | 'soldTwice', number | null>>;
   /** One sentence for each check that failed. */
   readonly problems: readonly string[];
-  /** Null if no order went through the workers, and in a search. */
-  readonly keptUp: boolean | null;
   readonly figures: Readonly<Record<string, number>>;
+  /** Every limit of the test. */
   readonly thresholds: readonly ThresholdResult[];
   readonly failures: readonly { reason: string; requests: number; buyers: number; explanation: string }[];
   readonly stages: readonly OrderStage[];
   readonly processes: readonly { name: string; cpuMsPerOrder: number | null; peakCores: number | null }[];
+  readonly faults: readonly (Omit<FaultSpan, 'name'> & { readonly label: string })[];
   readonly timeline: readonly SaleEvent[];
-  readonly hints: readonly string[];
   /** What makes the speeds of this test unfit for a comparison. */
   readonly disturbances: readonly string[];
   readonly conditions: readonly string[];
@@ -75,31 +82,26 @@ export function testResultOf(plan: Plan, recorded: Attempt | undefined): TestRes
   const attempt = recorded ?? missingAttempt(plan);
   const load: LoadPlan = plan.load ?? { thresholds: [], settleMs: 0 };
   const cell = plan.cells.find((one) => one.cell === attempt.cell) ?? { cell: '', settings: defaultSettings };
-  const { counts, steps = [], members = NO_MEMBERS } = attempt;
+  const { steps = [], members = NO_MEMBERS } = attempt;
   const isMeasured = hasFigures(attempt);
   const figures = isMeasured ? figuresOf(load, attempt) : {};
-  const growth =
-    steps.length > 0 || counts.acked === 0 || cell.settings.mode === 'sync' ? undefined : figures['backlogGrowthShare'];
-  const keptUp = growth === undefined ? null : growth < MAX_BACKLOG_GROWTH;
-  const isBehind =
-    keptUp === false || limitOf(attempt).broken?.missed.some(({ name }) => name === 'backlogGrowthShare');
   const seconds = secondsOf(attempt);
   const facts = {
     value: plan.cells.length > 1 ? flagsOf(plan, cell) : null,
     repeat: attempt.round,
     outcome: outcomeOf(load, attempt),
     check: attempt.check ?? null,
+    buyers: attempt.buyers ?? null,
     orders: ordersOf(attempt),
     problems: problemsOf(attempt),
-    keptUp,
     figures,
-    thresholds: load.findsLimit || !isMeasured ? [] : judgeThresholds(load.thresholds, attempt),
+    thresholds: isMeasured ? thresholdsOf(load, attempt) : [],
     failures: failuresOf(attempt),
     stages: attempt.stages ?? [],
     ...members,
     processes: processesOf(attempt),
+    faults: faultsOf(attempt),
     timeline: timelineOf(attempt),
-    hints: hintsOf(members, figures, isBehind === true),
     disturbances: disturbancesOf(load, attempt),
     conditions: isMeasured ? conditionsOf(plan, cell.settings, attempt) : [],
     steps,
@@ -116,6 +118,19 @@ function ordersOf({ counts, figures, latencyMs, verdict, steps }: Attempt): Test
     lost: verdict.lost?.found ?? null,
     soldTwice: verdict.oversold?.found ?? null,
   };
+}
+
+/** A search judges its damage as a whole, and everything else in the highest step that held. */
+function thresholdsOf(load: LoadPlan, attempt: Attempt): ThresholdResult[] {
+  const all = judgeThresholds(limitsOf(load, attempt), attempt);
+  if (!load.findsLimit) return all;
+  const { held, broken } = limitOf(attempt);
+  return [...all.filter(({ name }) => name in attempt.verdict), ...((held ?? broken)?.limits ?? [])];
+}
+
+function faultsOf({ fault }: Attempt): TestResult['faults'] {
+  const spans = fault ? (fault.spans ?? [{ name: fault.name, fromMs: fault.atMs, toMs: null }]) : [];
+  return spans.map(({ name, fromMs, toMs }) => ({ label: faultLabel(name), fromMs, toMs }));
 }
 
 function missingAttempt({ createdAt, cells }: Plan): Attempt {

@@ -32,7 +32,7 @@ export function terminalLoadReport(
   result: LoadResult,
   { footer = '', isResultLast = false }: TerminalLayout = {},
 ): string {
-  const verdict = paragraphs(verdictText(markOf(result), result.verdict), bullets(result.hints));
+  const verdict = verdictText(markOf(result), result.verdict);
   const tables = sectionsOf(result, MAX_ROWS).map(sectionText);
   const conditions = result.conditions.length > 0 ? `Conditions\n${bullets(result.conditions)}` : '';
   return terminalLines(
@@ -42,19 +42,20 @@ export function terminalLoadReport(
   );
 }
 
-export function markdownLoadReport(result: LoadResult): string {
+export function markdownLoadReport(result: LoadResult, headingLevel = 1): string {
+  const heading = '#'.repeat(headingLevel);
   const [first = '', ...others] = result.verdict;
   const sections = sectionsOf(result, MAX_ROWS).flatMap(({ title, guide, table, notes = [] }) => [
-    `## ${title}`,
+    `${heading}# ${title}`,
     markdownText(guide),
     markdownTable(table),
     markdownText(notes.join(' ')),
   ]);
-  const conditions = result.conditions.length > 0 ? ['## Conditions', markdownBullets(result.conditions)] : [];
-  const beginning = [
-    `# ${markOf(result)} ${markdownText(first)}`,
-    markdownText(others.join(' ')),
-    markdownBullets(result.hints),
-  ];
-  return `${paragraphs(...beginning, markdownCode(result.command), ...sections, ...conditions)}\n`;
+  const conditions = result.conditions.length > 0 ? [`${heading}# Conditions`, markdownBullets(result.conditions)] : [];
+  const beginning = [`${heading} ${markOf(result)} ${markdownText(first)}`, markdownBullets(others)];
+  const file =
+    result.file === null
+      ? []
+      : [`${heading}# The study`, `\`\`\`\`yaml\n${terminalLines(result.file).trimEnd()}\n\`\`\`\``];
+  return `${paragraphs(...beginning, markdownCode(result.command), ...sections, ...conditions, ...file)}\n`;
 }

@@ -1,22 +1,32 @@
 /**
- * The first sentences of a report. A sentence gives a count, or compares a figure with a threshold that it names. It names
+ * The first sentences of a report. A sentence gives a count, or compares a figure with a limit that it names. It names
  * no cause and predicts nothing. Pure.
  */
-import type { Threshold } from '../../engine/plan/load-plan.ts';
-import type { Attempt } from '../../engine/run-folder/attempt.ts';
-import { MAX_BACKLOG_GROWTH } from '../../engine/statistics/hints.ts';
+import type { Attempt, ThresholdResult } from '../../engine/run-folder/attempt.ts';
+import type { BuyerCounts } from '../../engine/run-folder/sale-facts.ts';
 import { hasFigures, limitOf } from '../../engine/statistics/load-figures.ts';
-import { formatNumber, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
+import { sum } from '../../engine/statistics/sum.ts';
+import { faultLabel, formatMs, formatNumber, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { foundPaceSentences, rehearsalSentences } from './rehearsal.ts';
 import type { TestResult } from './test-result.ts';
 
 type Facts = Omit<TestResult, 'verdict'>;
 
-export function thresholdText({ name, operator, limit, value }: Threshold & { readonly value: number | null }): string {
+/** A relay and a fulfilment service that work pause for less. */
+const MIN_CAPTURE_STALL_MS = 3000;
+
+type Judged = Omit<ThresholdResult, 'held'>;
+
+export function requirementText({ name, operator, limit }: Judged): string {
   const side = { '<': 'below', '<=': 'at most', '>': 'above', '>=': 'at least' }[operator];
-  const found = value === null ? 'not measured' : formatValue(name, value);
-  return `${saleLabel(name)} ${found}, required ${side} ${formatValue(name, limit)}`;
+  return `${side} ${formatValue(name, limit)}`;
 }
+
+export const foundText = ({ name, value }: Judged): string =>
+  value === null ? 'not measured' : formatValue(name, value);
+
+export const thresholdText = (one: Judged): string =>
+  `${saleLabel(one.name)} ${foundText(one)}, required ${requirementText(one)}`;
 
 /** Returns a sentence for each thing that must not happen, the worst first. */
 export function problemsOf({ verdict, shop, violations }: Attempt): string[] {
@@ -37,56 +47,100 @@ export function problemsOf({ verdict, shop, violations }: Attempt): string[] {
   ].map((text) => text.replace(/\.?$/, '.'));
 }
 
+/** The first element is the headline: the answer, the fault with its cost, and the outcomes of the buyers. */
 export function verdictOf(facts: Facts, attempt: Attempt): string[] {
   const why = attempt.why?.split('\n')[0] ?? '';
   if (!hasFigures(attempt)) return ['The load test could not run.', why];
-  const { rehearsal, problems, disturbances } = facts;
-  const answer = [...limitSentences(facts), ...(rehearsal?.foundPace ? foundPaceSentences(rehearsal.foundPace) : [])];
-  // Damage matters more than the answer of a search.
-  const beginning =
-    problems.length > 0 ? [countSentence(facts), ...problems, ...answer] : [...answer, countSentence(facts)];
+  const { rehearsal, problems, disturbances, thresholds, steps, failures } = facts;
+  const search = [...limitSentences(facts), ...(rehearsal?.foundPace ? foundPaceSentences(rehearsal.foundPace) : [])];
+  const isAnswered = search.length > 0 && ['passed', 'missed-threshold'].includes(facts.outcome);
+  const answer = isAnswered ? search.shift() : answerOf(facts, attempt);
+  const [main] = failures.filter(({ buyers }) => buyers > 0).sort((a, b) => b.buyers - a.buyers);
   return [
-    ...beginning,
-    ...(attempt.isInterrupted ? ['The test was interrupted, and its orders were not checked.'] : []),
-    ...(attempt.status === 'failed' ? [`The sale was measured, but could not be checked. ${why}`] : []),
-    ...(attempt.fault?.noEffect ? [`The test is inconclusive. About its fault: ${attempt.fault.noEffect}.`] : []),
+    [answer, faultSentence(facts, attempt), buyerSentence([facts])].filter(Boolean).join(' '),
+    ...(attempt.status === 'failed' ? [why] : []),
+    ...problems,
+    ...search,
+    ...thresholds.flatMap((one) => (one.held || steps.length > 0 ? [] : `Missed limit: ${thresholdText(one)}.`)),
+    ...(main ? [`${plural(main.buyers, rehearsal ? 'fan' : 'buyer')} failed because ${main.explanation}.`] : []),
+    ...faultRemarks(attempt),
+    ...(attempt.fault ? [] : captureCost(facts).map((cost) => `There was ${cost}, while confirmed orders waited.`)),
     ...(rehearsal ? rehearsalSentences(facts, rehearsal) : []),
-    buyerSentence(facts),
-    ...thresholdSentences(facts),
-    ...keptUpSentences(facts),
     ...disturbances,
   ];
 }
 
-export function countSentence({ orders: { accepted, confirmed, lost, soldTwice } }: Pick<Facts, 'orders'>): string {
+function answerOf({ outcome, thresholds, orders }: Facts, { fault }: Attempt): string {
+  const missed = thresholds.filter(({ held }) => !held).length;
+  const soldTwice = orders.soldTwice ? `: ${plural(orders.soldTwice, 'seat')} sold twice` : '';
+  return {
+    passed: thresholds.length > 0 ? 'All limits were met.' : 'The check passed.',
+    'missed-threshold': `${missed} of ${plural(thresholds.length, 'limit')} ${missed === 1 ? 'was' : 'were'} missed.`,
+    'failed-check': `The check failed${soldTwice}.`,
+    inconclusive: `The test is inconclusive. About its fault: ${fault?.noEffect}.`,
+    'no-result': 'The sale was measured, but could not be checked.',
+    interrupted: 'The test was interrupted, and its orders were not checked.',
+  }[outcome];
+}
+
+const captureCost = ({ figures: { noCaptureMs = 0 } }: Facts): string[] =>
+  noCaptureMs < MIN_CAPTURE_STALL_MS ? [] : [`no capture of a payment for ${formatMs(noCaptureMs)}`];
+
+/** Empty without a fault. */
+export function faultSentence(facts: Facts, { fault }: Attempt): string {
+  if (fault === undefined) return '';
+  const { noTicketMs } = facts.figures;
+  const costs = [...(noTicketMs === undefined ? [] : [`no ticket for ${formatMs(noTicketMs)}`]), ...captureCost(facts)];
+  return `${faultLabel(fault.name)}${costs.length > 0 ? `: ${costs.join(', and ')}` : ''}.`;
+}
+
+export function faultRemarks({ fault }: Attempt): string[] {
+  if (fault?.lostQuorum)
+    return ['The fault also took the quorum of the controllers, so no leader or ISR could change until it ended.'];
+  return fault?.wasController ? ['The fault hit the active controller.'] : [];
+}
+
+/** Returns null if a test did not record them. */
+export function addBuyers(tests: readonly Pick<Facts, 'buyers'>[]): Facts['buyers'] {
+  if (tests.some(({ buyers }) => buyers === null)) return null;
+  const total = (name: keyof BuyerCounts): number => sum(tests.map(({ buyers }) => buyers?.[name] ?? 0));
+  const [ticket, turnedAway, failed] = [total('ticket'), total('turnedAway'), total('failed')];
+  return { ticket, turnedAway, failed, lost: total('lost'), unfinished: total('unfinished') };
+}
+
+/** A stored test without the outcomes of its buyers has those of its orders instead. */
+export function buyerSentence(tests: readonly Facts[]): string {
+  const total = (read: (test: Facts) => number | null | undefined): number => sum(tests.map((test) => read(test) ?? 0));
+  const all = plural(
+    total(({ figures }) => figures['buyers']),
+    tests[0]?.rehearsal ? 'fan' : 'buyer',
+  );
+  const beginning = `Of ${all}${tests.length > 1 ? ` in ${tests.length} tests` : ''}`;
+  const were = (count: number, what: string): string =>
+    `${formatNumber(count)} ${count === 1 ? 'was' : 'were'} ${what}`;
+  const isLossKnown = tests.every(({ orders }) => orders.lost !== null);
+  const buyers = addBuyers(tests);
+  if (buyers === null) {
+    const lost = isLossKnown
+      ? were(
+          total(({ orders }) => orders.lost),
+          'lost',
+        )
+      : 'an unknown number were lost';
+    const accepted = plural(
+      total(({ orders }) => orders.accepted),
+      'accepted order',
+    );
+    return `${beginning}, ${formatNumber(total(({ figures }) => figures['failedBuyers']))} failed. Of ${accepted}, ${lost}.`;
+  }
   const counts = [
-    `${plural(accepted, 'order')} accepted`,
-    confirmed !== null && `${formatNumber(confirmed)} confirmed`,
-    lost === null ? 'losses unknown' : `${formatNumber(lost)} lost`,
-    soldTwice !== null && `${plural(soldTwice, 'seat')} sold twice`,
+    `${formatNumber(buyers.ticket)} got a ticket`,
+    were(buyers.turnedAway, 'turned away'),
+    `${formatNumber(buyers.failed)} failed`,
+    ...(isLossKnown || buyers.lost > 0 || buyers.unfinished === 0 ? [were(buyers.lost, 'lost')] : []),
+    ...(buyers.unfinished > 0 ? [were(buyers.unfinished, 'still waiting')] : []),
   ];
-  return `${counts.filter(Boolean).join(', ')}.`;
-}
-
-function buyerSentence({ figures: { buyers = 0, failedBuyers = 0, failed = 0 }, rehearsal }: Facts): string {
-  const requests = failed > 0 ? ` ${plural(failed, 'request')} failed.` : '';
-  return `${formatNumber(failedBuyers)} of ${plural(buyers, rehearsal ? 'fan' : 'buyer')} failed.${requests}`;
-}
-
-/** A default threshold is among them only if it was missed. */
-function thresholdSentences({ thresholds, steps }: Facts): string[] {
-  const missed = thresholds.filter(({ held }) => !held);
-  if (missed.length > 0) return missed.map((one) => `Missed threshold: ${thresholdText(one)}.`);
-  return steps.length > 0 ? [] : ['No threshold was missed.'];
-}
-
-function keptUpSentences({ keptUp, figures: { backlogGrowthShare = 0 } }: Facts): string[] {
-  if (keptUp === null) return [];
-  if (keptUp) return ['The workers kept up.'];
-  const growth = `${formatValue('Share', backlogGrowthShare)} of the accepted orders`;
-  return [
-    `The workers did not keep up: the backlog grew by ${growth}, and the limit is ${formatPercent(MAX_BACKLOG_GROWTH)}.`,
-  ];
+  return `${beginning}, ${listOf(counts, 'and')}.`;
 }
 
 function limitSentences({ steps }: Facts): string[] {
@@ -95,7 +149,7 @@ function limitSentences({ steps }: Facts): string[] {
   return [
     held
       ? `The highest rate that held is ${plural(held.offeredPerSecond, 'buyer')} per second.`
-      : 'No rate met the thresholds.',
+      : 'No rate met all limits.',
     broken
       ? `Missed at ${formatNumber(broken.offeredPerSecond)} per second: ${broken.missed.map(thresholdText).join('; ')}.`
       : 'No higher rate was tried. A search ends when its next step would need more seats than are left.',

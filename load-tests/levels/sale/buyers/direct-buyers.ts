@@ -104,8 +104,7 @@ export class DirectBuyers {
   /** `isLate`: earlier buyers have requested all seats. */
   #end(response: ApiResponse | NoResponse, isLate = false): string | null {
     const failure = isBankWorking(response) ? GAVE_UP.payment : reasonOf(response);
-    if (failure !== null) this.#options.tally.count('failedBuyers');
-    else if (isLate && response.status === 409) this.#options.tally.count('soldOutBuyers');
+    if (failure === null && isLate && response.status === 409) this.#options.tally.count('soldOutBuyers');
     return failure;
   }
 }

@@ -21,7 +21,7 @@ import {
 import { sum } from '../../../engine/statistics/sum.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
 import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
-import type { Tally } from './tally.ts';
+import type { GaveUp, Tally } from './tally.ts';
 import { chooseDate, TourDate } from './tour-date.ts';
 
 /** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
@@ -90,7 +90,7 @@ export class Fans {
   }
 
   /** `lateMs` is the time since the fan was due, which counts as waiting for the first screen. */
-  async visit(userId: string, lateMs: number): Promise<void> {
+  async visit(userId: string, lateMs: number): Promise<GaveUp | null> {
     const { habits, journal, tally, onSeatsBlocked } = this.#options;
     const failedSteps: FanStep[] = [];
     let state: FanState = 'waiting';
@@ -130,11 +130,11 @@ export class Fans {
         this.counts[(state = next)] += 1;
       },
     });
-    const end = await fan.run();
-    if (wasDismissed && end.type === 'failed') return countVisit(fan, { type: 'left' }, this.figures);
+    const ran = await fan.run();
+    const end: VisitEnd = wasDismissed && ran.type === 'failed' ? { type: 'left' } : ran;
     countVisit(fan, end, this.figures);
-    if (end.type === 'failed') tally.gaveUp(end.reason, lastFailure);
     this.#countEnd(date, end);
+    return end.type === 'failed' ? { why: end.reason, lastFailure } : null;
   }
 
   /** Sends the waiting fans home. Those in the shop finish, so that no order or basket is left half done. */

@@ -116,7 +116,9 @@ describe('the generator', () => {
     const failures = [{ reason: 'PAYMENT_UNDECIDED', count: 1, explanation: expect.stringContaining('provider') }];
     expect(await run).toMatchObject({
       ...{ failures, buyerFailures: failures },
-      otherRequests: { failedBuyers: 1, noResponseBuyers: 0 },
+      failedBuyers: [{ reason: 'PAYMENT_UNDECIDED' }],
+      turnedAway: 0,
+      otherRequests: { noResponseBuyers: 0 },
     });
   });
 

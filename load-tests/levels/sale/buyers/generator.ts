@@ -23,6 +23,7 @@ import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FanActivity } from '../../../engine/run-folder/rehearsal.ts';
 import { allTakenText } from '../../../engine/statistics/numbers.ts';
 import { parseApiName, parseSteps } from '../measures/order-stages.ts';
+import type { Visits } from '../outcomes/buyer-outcomes.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
 import { Crowd, FreeSeats } from './queue-buyers.ts';
 import { DirectBuyers } from './direct-buyers.ts';
@@ -30,7 +31,7 @@ import { Fans } from './fans.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
 import { Shoppers, type ShoppersOptions, type VisitOptions } from './shoppers.ts';
-import { Tally, type TallyResult, type TallySecond } from './tally.ts';
+import { type GaveUp, Tally, type TallyResult, type TallySecond } from './tally.ts';
 import { eventIdsOf, type SeatsOnSale } from '../venue.ts';
 
 /** Samples at most one order in this interval, so that polling does not add significant load. */
@@ -100,7 +101,7 @@ export interface LoadResult extends TallyResult {
   /** As planned, unless the load was stopped. */
   readonly seconds: number;
   readonly connectionLimit: number;
-  readonly orders: readonly OrderTimes[];
+  readonly orders: Visits['orders'];
   /** The numbers of its first and last `second` event. They continue through the steps of a search. */
   readonly firstSecond: number;
   readonly lastSecond: number;
@@ -118,7 +119,7 @@ export interface LoadResult extends TallyResult {
 
 /** One kind of buyers. The generator knows only when they arrive. */
 interface Buyers {
-  visit(userId: string, arrival: Arrival): Promise<void>;
+  visit(userId: string, arrival: Arrival): Promise<GaveUp | null>;
   /** `request`: a buyer needs a connection only during each request. `browser`: each has connections of their own. */
   readonly connection: 'visit' | 'request' | 'browser';
   /** Adds to the figures of each second. */
@@ -145,7 +146,7 @@ export class Generator {
   #buyers: Buyers | null = null;
   #dismissedAt: number | null = null;
   #tally = new Tally();
-  #times: OrderTimes[] = [];
+  #times: Visits['orders'][number][] = [];
   #orders: AcceptedOrder[] = [];
   #reportedSeconds = 0;
   #earlierBuyers = 0;
@@ -201,7 +202,7 @@ export class Generator {
   async offer(phase: Phase, rate: number, plannedSeconds: number, saleStartsAt?: number): Promise<LoadResult> {
     const { clock, timers, now } = this.#ports;
     const { settings, curve, shard } = this.#job;
-    const { ramp, shops } = profiles[settings.profile];
+    const { ramp, shops, queues } = profiles[settings.profile];
     const schedule =
       phase === 'warm-up'
         ? arrivalSchedule('constant', rate, plannedSeconds)
@@ -210,6 +211,10 @@ export class Generator {
     const buyers = this.#createBuyers(phase, schedule.count, rate / (shard?.count ?? 1), saleStartsAt);
     const { connection } = buyers;
     let lastStartAt = now();
+    const buyerOf = ({ index, scheduledAt }: Arrival) => ({
+      userId: this.#buyerName(phase, index),
+      at: now() - (queues ? 0 : clock.monotonic() - scheduledAt),
+    });
     const arrivals = new OpenArrivals({
       clock,
       timers,
@@ -218,14 +223,15 @@ export class Generator {
       ...(connection === 'browser' && { maxDelayMs: Infinity }),
       ...(settings.crowd === 'on' && { maxPerTurn: CONNECTIONS_PER_TURN }),
       onDue: (_, delayMs) => tally.due(delayMs),
-      onDropped: () => tally.dropped(),
-      start: (arrival) => {
+      onDropped: (arrival) => tally.dropped(buyerOf(arrival)),
+      start: async (arrival) => {
         const waiting = connection === 'request' ? this.#api.waitingRequests : 0;
         if (waiting > 0) tally.count('heldBackBuyers');
-        if (shops && waiting > settings.connections) return Promise.resolve(tally.dropped());
+        if (shops && waiting > settings.connections) return tally.dropped(buyerOf(arrival));
         tally.started(clock.monotonic() - arrival.scheduledAt);
         lastStartAt = now();
-        return buyers.visit(this.#buyerName(phase, arrival.index), arrival);
+        const gaveUp = await buyers.visit(this.#buyerName(phase, arrival.index), arrival);
+        tally.ended(buyerOf(arrival), gaveUp);
       },
     });
     const beganAt = now();
@@ -298,7 +304,7 @@ export class Generator {
   }
 
   /** `visit` returns why its buyer has failed, or null. */
-  async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<string | null>): Promise<void> {
+  async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<string | null>): Promise<GaveUp | null> {
     const { crowd, patience, profile } = this.#job.settings;
     const queues = profiles[profile].queues === true;
     let lastFailure: ApiResponse | NoResponse | undefined;
@@ -308,8 +314,8 @@ export class Generator {
       if (tally.request(response, queues)) lastFailure = response;
     });
     const why = await visit(api);
-    if (why !== null) tally.gaveUp(why, lastFailure);
     if (crowd === 'on') void api.destroy();
+    return why === null ? null : { why, lastFailure };
   }
 
   #createDirectBuyers(phase: Phase): DirectBuyers {
@@ -407,8 +413,10 @@ export class Generator {
     const { orderId, statusUrl, partitions, request } = order;
     const { userId, idempotencyKey, seatIds } = request;
     this.#acceptedAt = now();
+    this.#tally.ordered(userId);
     const times = {
       orderId,
+      userId,
       orderedAt: this.#acceptedAt - Math.round(tookMs * 100) / 100,
       acceptedAt: this.#acceptedAt,
       seatIds,
@@ -420,7 +428,7 @@ export class Generator {
       ),
     };
     this.#times.push(times);
-    const accepted = { ...times, statusUrl, userId, idempotencyKey };
+    const accepted = { ...times, statusUrl, idempotencyKey };
     if (this.#job.reportsOrders) {
       if (this.#orders.length === 0) timers.schedule(ORDERS_INTERVAL_MS, () => this.#reportOrders());
       this.#orders.push(isCancelled ? { ...accepted, isCancelled } : accepted);

@@ -58,7 +58,6 @@ export class Crowd {
   readonly #admitted = new WeakSet<Buyer>();
   /** `errorPages` counts the buyers who were never served, or who got a response that the pages do not retry. */
   readonly #counts = { latePlaces: 0, queuedBuyers: 0, soldOutBuyers: 0, rejectedCheats: 0, errorPages: 0 };
-  #undecidedBuyers = 0;
   #orders = 0;
   /** When the first buyer saw that the event is sold out, and how much later the last of those who were waiting did. */
   #soldOutAt: number | null = null;
@@ -72,7 +71,6 @@ export class Crowd {
     const { p50, p99 } = this.#placeMs.figures();
     return {
       ...this.#counts,
-      failedBuyers: this.#counts.errorPages + this.#undecidedBuyers,
       placeP50Ms: p50,
       placeP99Ms: p99,
       waitP99Ms: this.#waitMs.percentile(99),
@@ -87,7 +85,6 @@ export class Crowd {
     const buyer = await this.#arrive(api, userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
     if (end === 'error') this.#counts.errorPages += 1;
-    if (end === 'undecided') this.#undecidedBuyers += 1;
     if (end !== 'sold-out') return FAILURES[end] ?? null;
     const now = this.#options.clock.monotonic();
     this.#counts.soldOutBuyers += 1;

@@ -37,13 +37,13 @@ export interface ShoppersOptions extends VisitOptions {
   readonly isCalledOff: () => boolean;
 }
 
-export const NO_VISITS = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0, failedBuyers: 0 };
-const ENDS = { left: 'leftBuyers', 'sold-out': 'soldOutBuyers', failed: 'failedBuyers' } as const;
+export const NO_VISITS = { queuedBuyers: 0, leftBuyers: 0, soldOutBuyers: 0 };
+const ENDS = { left: 'leftBuyers', 'sold-out': 'soldOutBuyers' } as const;
 
 /** Adds the visit of a shopper or a fan to the figures. */
 export function countVisit(visit: Visit, end: VisitEnd, figures: typeof NO_VISITS): void {
   if (visit.hasQueued) figures.queuedBuyers += 1;
-  if (end.type !== 'bought') figures[ENDS[end.type]] += 1;
+  if (end.type === 'left' || end.type === 'sold-out') figures[ENDS[end.type]] += 1;
 }
 
 export class Shoppers {

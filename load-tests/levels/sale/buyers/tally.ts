@@ -2,11 +2,18 @@ import type { ReservationOutcome } from '@seatlog/audit';
 import { type ApiResponse, GAVE_UP, type NoResponse } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import type { Counts, Failure, Latency, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
+import type { FailedBuyer, Visits } from '../outcomes/buyer-outcomes.ts';
 import { addFailures, explain, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../outcomes/failures.ts';
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
-const REASONS_TO_GIVE_UP: ReadonlySet<string> = new Set(Object.values(GAVE_UP));
+const OWN_REASONS: ReadonlySet<string> = new Set([GAVE_UP.seats, GAVE_UP.cards]);
+
+/** Why a buyer gave up, and the last of their requests that failed. */
+export interface GaveUp {
+  readonly why: string;
+  readonly lastFailure: ApiResponse | NoResponse | undefined;
+}
 
 export type TallySecond = Pick<
   SeriesPoint,
@@ -23,7 +30,7 @@ type Latencies<Value> = Readonly<Record<(typeof LATENCIES)[number], Value>>;
 export const byLatency = <Value>(valueOf: (name: keyof Latencies<Value>) => Value): Latencies<Value> =>
   Object.fromEntries(LATENCIES.map((name) => [name, valueOf(name)])) as Latencies<Value>;
 
-export interface TallyResult extends Latencies<Latency> {
+export interface TallyResult extends Latencies<Latency>, Pick<Visits, 'failedBuyers' | 'turnedAway'> {
   readonly counts: Omit<Counts, 'delivered'>;
   readonly failures: readonly Failure[];
   readonly buyerFailures: readonly Failure[];
@@ -45,8 +52,7 @@ export class Tally {
     noResponseBuyers: 0,
     /** They found all connections in use. */
     heldBackBuyers: 0,
-    // Only for buyers who send a single order. The others count these themselves.
-    failedBuyers: 0,
+    // Only for buyers who send a single order. The others count this themselves.
     soldOutBuyers: 0,
   };
   readonly #refused = new Map<string, number>();
@@ -54,27 +60,40 @@ export class Tally {
   readonly #ofSecond = LatencyHistogram.empty();
   readonly #failures = new Map<string, { reason: string; count: number; explanation: string }>();
   readonly #buyerFailures = new Map<string, { reason: string; count: number; explanation: string }>();
+  readonly #failedBuyers: FailedBuyer[] = [];
+  /** The buyers who have an accepted order, and have not ended. */
+  readonly #withOrder = new Set<string>();
+  #turnedAway = 0;
   #failuresOfSecond = new Map<string, number>();
   #previous = { offered: 0, acked: 0 };
 
-  dropped(): void {
+  dropped(buyer: Omit<FailedBuyer, 'reason'>): void {
     this.counts.dropped += 1;
     this.#failed(NOT_SENT);
-    this.#failedBuyer(NOT_SENT, () => explain(NOT_SENT));
+    this.#failedBuyer(buyer, NOT_SENT, () => explain(NOT_SENT));
   }
 
-  /** Records why a buyer has failed: for a reason of `GAVE_UP`, or else because of the last request that failed. */
-  gaveUp(why: string, lastFailure?: ApiResponse | NoResponse): void {
+  ordered(userId: string): void {
+    this.#withOrder.add(userId);
+  }
+
+  /** Call it once for each buyer who has started. A failure has a reason of `GAVE_UP`, or else that of the last request. */
+  ended(buyer: Omit<FailedBuyer, 'reason'>, gaveUp: GaveUp | null): void {
+    const hasOrder = this.#withOrder.delete(buyer.userId);
+    if (gaveUp === null || (OWN_REASONS.has(gaveUp.why) && gaveUp.lastFailure === undefined)) {
+      if (!hasOrder) this.#turnedAway += 1;
+      return;
+    }
+    const { why, lastFailure } = gaveUp;
     const code = lastFailure && reasonOf(lastFailure);
     if (why === GAVE_UP.payment) {
       this.#failed(PAYMENT_UNDECIDED);
-      return this.#failedBuyer(PAYMENT_UNDECIDED, () => why);
+      return this.#failedBuyer(buyer, PAYMENT_UNDECIDED, () => why);
     }
     // A buyer also leaves the queue if its requests keep failing.
-    const isOwn = why !== GAVE_UP.queue && REASONS_TO_GIVE_UP.has(why);
-    if (isOwn || !code) return this.#failedBuyer(why, () => why);
+    if (why === GAVE_UP.again || !code) return this.#failedBuyer(buyer, why, () => why);
     if (lastFailure.status === null) this.count('noResponseBuyers');
-    this.#failedBuyer(code, () => explain(code, lastFailure));
+    this.#failedBuyer(buyer, code, () => explain(code, lastFailure));
   }
 
   /** Call it for every request, including retries. Returns whether it has failed. */
@@ -142,17 +161,20 @@ export class Tally {
       counts: { ...this.counts, refused: Object.fromEntries(this.#refused) },
       failures: addFailures([...this.#failures.values()]),
       buyerFailures: addFailures([...this.#buyerFailures.values()]),
+      failedBuyers: this.#failedBuyers,
+      turnedAway: this.#turnedAway,
       ...byLatency((name) => this.#latencies[name].summary()),
       generatorDelayP99Ms: this.#latencies.generatorDelay.percentile(99),
       otherRequests: this.otherRequests,
     };
   }
 
-  #failedBuyer(reason: string, explainIt: () => string): void {
-    const known = this.#buyerFailures.get(reason);
-    if (known !== undefined) known.count += 1;
-    else if (this.#buyerFailures.size < MAX_CODES)
-      this.#buyerFailures.set(reason, { reason, explanation: explainIt(), count: 1 });
+  #failedBuyer(buyer: Omit<FailedBuyer, 'reason'>, code: string, explainIt: () => string): void {
+    const reason = this.#buyerFailures.has(code) || this.#buyerFailures.size < MAX_CODES ? code : 'others';
+    const failure = this.#buyerFailures.get(reason) ?? { reason, count: 0, explanation: explainIt() };
+    failure.count += 1;
+    this.#buyerFailures.set(reason, failure);
+    this.#failedBuyers.push({ ...buyer, reason });
   }
 
   #failed(code: string, response?: ApiResponse | NoResponse): void {

@@ -1,6 +1,5 @@
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { hintsOf } from '../../../engine/statistics/hints.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { BrokerOutage, ClusterState } from './broker-outages.ts';
 import { measureSale } from './measure-sale.ts';
@@ -62,7 +61,7 @@ function measure(model: Model, signs: Partial<MeasuredSale> = {}) {
     ...signs,
   });
   const largest = (column: 'typicalMs' | 'slowMs') => sale.stages.toSorted((a, b) => b[column] - a[column])[0]?.id;
-  return { ...sale, ...sale.members, largest, hints: hintsOf(sale.members, sale.figures, true) };
+  return { ...sale, ...sale.members, largest };
 }
 
 /** Broker 2 leads only partition 3. */
@@ -83,32 +82,29 @@ const percents = (shares: readonly number[]): number[] => shares.map((share) => 
 
 describe('L8 L19 the tables show', () => {
   it('no event and no uneven member in a healthy shop', () => {
-    const { members, figures, timeline, workers } = measure({});
-    expect([hintsOf(members, figures, false), timeline]).toEqual([[], []]);
+    const { timeline, workers } = measure({});
+    expect(timeline).toEqual([]);
     expect(Math.max(...workers.map(({ busyShare }) => busyShare))).toBeLessThan(0.1);
   });
 
   it('a hot key as one partition with all records, and one busy worker', () => {
-    const { partitions, workers, hints } = measure({ ...slow, key: 'event' });
+    const { partitions, workers } = measure({ ...slow, key: 'event' });
     expect(partitions.map(({ records }) => records)).toEqual([0, 180, 0, 0]);
     expect(percents(workers.map(({ busyShare }) => busyShare))).toEqual([0, 100, 0, 0]);
-    expect(hints[0]).toBe('Partition 1 got 100 % of the records, and an even share is 25 %.');
   });
 
   it('idle workers as rows without a partition', () => {
-    const { workers, hints } = measure({ ...slow, partitions: 2 });
+    const { workers } = measure({ ...slow, partitions: 2 });
     expect(workers.map(({ partitions }) => partitions)).toEqual([[0], [1], [], []]);
-    expect(hints[0]).toBe('4 workers and 2 partitions: 2 workers had no partition.');
   });
 
   it('too few workers as a wait in the partitions while all are busy', () => {
-    const { workers, hints, largest } = measure({ ...slow, workers: 2 });
+    const { workers, largest } = measure({ ...slow, workers: 2 });
     expect([largest('typicalMs'), ...percents(workers.map(({ busyShare }) => busyShare))]).toEqual([
       'partition',
       100,
       100,
     ]);
-    expect(hints).toEqual([expect.stringMatching(/30 seats per second, .* 100 ms per seat\. .* for 3 workers\.$/)]);
   });
 
   it('a slow database as the stage of the worker, with the workers inside it', () => {

@@ -1,26 +1,21 @@
 /** Turns the orders of a sale, and what the test has seen of the shop, into the tables of a report. Pure. */
 import type { Measurement } from '../../../engine/run-folder/attempt.ts';
-import { sum } from '../../../engine/statistics/sum.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 import { membersOf } from './members.ts';
 import { stagesOf, waysOf } from './order-stages.ts';
 import { timelineOf } from './timeline.ts';
-import { batchesByWorker, msPerSeatOf } from './worker-batches.ts';
+import { batchesByWorker } from './worker-batches.ts';
 
 export function measureSale(
   sale: MeasuredSale,
 ): Required<Pick<Measurement, 'stages' | 'members' | 'timeline' | 'figures'>> {
-  const { orders, beganAt, sellingMs, isWithoutLog, workersInDatabase, longestQueryMs, limitedPayments } = sale;
+  const { isWithoutLog, workersInDatabase, longestQueryMs, limitedPayments } = sale;
   const batches = batchesByWorker(sale);
   const ways = waysOf(sale, batches);
-  const seats = sum(orders.map(({ acceptedAt, seatIds }) => (acceptedAt >= beganAt ? (seatIds?.length ?? 1) : 0)));
   const figures = {
-    seatsPerSecond: (1000 * seats) / sellingMs,
     limitedPayments,
     machineShare: sale.machineShare,
     ...(!isWithoutLog && { workersInDatabase, longestQueryMs }),
-    // Without the owners, the partitions of one worker would seem to be served side by side.
-    workerMsPerSeat: sale.owners && !isWithoutLog ? msPerSeatOf([...batches.values()].flat()) : null,
   };
   return {
     stages: stagesOf(ways).map((stage) =>

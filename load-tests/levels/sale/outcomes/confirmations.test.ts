@@ -13,12 +13,11 @@ function measure(decidedAt: (acceptedAt: number, index: number) => number | null
   return measureConfirmations(orders, new Map(decisions), { beganAt: 0, sellingMs: 9000, observedUntil: 40_000 });
 }
 
-it('L19 a shop that keeps up confirms at the accepted rate, also the orders of the last moment', () => {
+it('L19 a fast shop confirms at the accepted rate, also the orders of the last moment', () => {
   expect(measure((acceptedAt) => acceptedAt + 240).figures).toMatchObject({
     confirmedPerSecond: 10,
-    confirmP50Ms: expect.closeTo(250, 0),
     maxBacklog: 3,
-    backlogGrowthShare: 0,
+    drainMs: 240,
   });
 });
 
@@ -27,28 +26,29 @@ it('L19 a worker at half the rate leaves half of the orders in the backlog', () 
   expect(figures).toMatchObject({
     confirmedPerSecond: expect.closeTo(5, 1),
     stallMs: 200,
-    backlogGrowthShare: expect.closeTo(0.5, 1),
+    maxBacklog: 46,
+    drainMs: 9090,
   });
   expect([timeline[8], timeline.at(-1)]).toMatchObject([{ backlog: 45 }, { second: 18, backlog: 0, confirmed: 5 }]);
 });
 
 it('L19 a frozen worker is a stall, and its seconds have no time to confirmation', () => {
   const { figures, timeline } = measure((acceptedAt) => (acceptedAt < 1000 ? acceptedAt + 20 : 31_000));
-  expect(figures).toMatchObject({ stallMs: 29_990, maxBacklog: 80, backlogGrowthShare: 80 / 90 });
+  expect(figures).toMatchObject({ stallMs: 29_990, maxBacklog: 80 });
   expect(timeline[20]).toEqual({ second: 21, confirmed: 0, backlog: 80, longestMs: null });
 });
 
-it('orders without a decision stay in the backlog, and have no time', () => {
+it('orders without a decision stay in the backlog, which does not drain', () => {
   const { figures, timeline } = measure(() => null);
   expect(figures).toMatchObject({ confirmedPerSecond: 0, maxBacklog: 90, stallMs: 39_990 });
-  expect([figures['confirmP99Ms'], timeline.at(-1)?.backlog]).toEqual([undefined, 90]);
+  expect([figures['drainMs'], timeline.at(-1)?.backlog]).toEqual([undefined, 90]);
 });
 
 it('a rejected order leaves the backlog, but is not confirmed', () => {
   expect(measure((at) => at + 20, true).figures).toMatchObject({ confirmedPerSecond: 0, maxBacklog: 1 });
 });
 
-it('a pause from which the workers have recovered is no growth of the backlog', () => {
+it('a pause from which the workers have recovered does not lower the confirmed rate', () => {
   const { figures } = measure((acceptedAt) => (acceptedAt > 4000 && acceptedAt < 8000 ? 8000 : acceptedAt + 20));
-  expect(figures).toMatchObject({ confirmedPerSecond: 10, backlogGrowthShare: 0 });
+  expect(figures).toMatchObject({ confirmedPerSecond: 10, maxBacklog: 40, drainMs: 90 });
 });

@@ -1,12 +1,11 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
-import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
-import type { ConfirmationPoint, Latency } from '../../../engine/run-folder/attempt.ts';
+import type { ConfirmationPoint } from '../../../engine/run-folder/attempt.ts';
 import { OVERLOAD_SHARE } from '../../../engine/statistics/attempt-figures.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
 export const PROMPT_MS = 1000;
-/** A backlog of the orders of this time is the work in progress of a shop that keeps up. */
+/** A backlog of the orders of this time is the work in progress of a shop that is not overloaded. */
 const USUAL_BACKLOG_MS = 500;
 
 /** All times here are from the steady clock of the test, in milliseconds since the epoch. */
@@ -42,9 +41,7 @@ export interface Period {
   readonly observedUntil: number;
 }
 
-export interface Confirmations {
-  /** From the order to its confirmation. */
-  readonly latency: Latency;
+interface Confirmations {
   readonly figures: Readonly<Record<string, number>>;
   readonly timeline: readonly ConfirmationPoint[];
 }
@@ -79,26 +76,19 @@ export function measureConfirmations(
   });
   const responseMs = orders.map(({ acceptedAt, orderedAt }) => acceptedAt - orderedAt);
   const confirmMs = confirmed.map(({ at, orderedAt }) => at - orderedAt);
-  const latency = LatencyHistogram.of(confirmMs).summary();
   const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
-  const backlogGrowthShare = backlogGrowth(waits, period);
   const count =
-    backlogGrowthShare > OVERLOAD_SHARE ? Math.min(confirmed.length, smoothCount(confirmed, period)) : inTime.length;
-  const times = {
-    minMs: lowest(responseMs),
-    confirmMinMs: lowest(confirmMs),
-    confirmP50Ms: latency.p50,
-    confirmP99Ms: latency.p99,
-    confirmMaxMs: latency.max,
-  };
+    backlogGrowth(waits, period) > OVERLOAD_SHARE
+      ? Math.min(confirmed.length, smoothCount(confirmed, period))
+      : inTime.length;
   return {
-    latency,
     figures: {
       confirmedPerSecond: (1000 * count) / sellingMs,
-      ...(confirmed.length > 0 ? times : {}),
-      maxBacklog: maxBacklogOf(waits),
+      confirmed: confirmed.length,
+      ...(confirmed.length > 0 && { minMs: lowest(responseMs), confirmMinMs: lowest(confirmMs) }),
+      maxBacklog: peakOf(waits).backlog,
+      ...drainOf(waits),
       stallMs: Math.round(stallsOf(waits).reduce((max, { from, to }) => Math.max(max, to - from), 0)),
-      backlogGrowthShare,
     },
     timeline: timelineOf(waits, confirmed, beganAt),
   };
@@ -120,9 +110,23 @@ function backlogChanges(waits: readonly Wait[]): (readonly [at: number, change: 
     .sort(([a, aChange], [b, bChange]) => a - b || bChange - aChange);
 }
 
-function maxBacklogOf(waits: readonly Wait[]): number {
+function peakOf(waits: readonly Wait[]): { readonly at: number; readonly backlog: number } {
   let backlog = 0;
-  return backlogChanges(waits).reduce((max, [, change]) => Math.max(max, (backlog += change)), 0);
+  let peak = { at: 0, backlog };
+  for (const [at, change] of backlogChanges(waits)) if ((backlog += change) > peak.backlog) peak = { at, backlog };
+  return peak;
+}
+
+/** The backlog has drained when the orders of its peak are decided, and so are the later ones that were not prompt. */
+function drainOf(waits: readonly Wait[]): { readonly drainMs?: number } {
+  const peak = peakOf(waits);
+  let end = peak.at;
+  for (const { from, to, isDecided } of waits.toSorted((a, b) => a.from - b.from)) {
+    if (from > end) break;
+    if (!isDecided) return {};
+    if (from <= peak.at || to - from > PROMPT_MS) end = Math.max(end, to);
+  }
+  return waits.length === 0 ? {} : { drainMs: Math.round(end - peak.at) };
 }
 
 /** Returns the times in which orders waited and none was decided. */
@@ -139,10 +143,10 @@ export function stallsOf(waits: readonly Wait[]): Pick<Wait, 'from' | 'to'>[] {
 }
 
 /**
- * Returns the share of the accepted orders by which the backlog grew: 0 if the workers keep up, and 1 if they stand
+ * Returns the share of the accepted orders by which the backlog grew: 0 if it stayed level, and 1 if the workers stand
  * still. Compares the mean backlog of the first and the last third of the selling, because workers decide in batches.
  */
-export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Period): number {
+function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Period): number {
   const thirdMs = sellingMs / 3;
   const meanBacklog = (start: number): number =>
     sum(waits.map(({ from, to }) => Math.max(0, Math.min(to, start + thirdMs) - Math.max(from, start)))) / thirdMs;
@@ -153,29 +157,33 @@ export function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Pe
   const atEnd = waits.filter(({ from, to }) => from <= endsAt && to >= endsAt).length;
   if (Math.min(last, atEnd) <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
   // The middles of the two thirds are two thirds apart. A backlog that began late has not grown at that rate all the time.
-  return Math.min(maxBacklogOf(waits), Math.max(0, (last - first) / (2 / 3))) / waits.length;
+  return Math.min(peakOf(waits).backlog, Math.max(0, (last - first) / (2 / 3))) / waits.length;
 }
+
+export const secondOf = (at: number, beganAt: number): number => Math.max(1, Math.ceil((at - beganAt) / 1000));
 
 function timelineOf(
   waits: readonly Wait[],
   confirmed: readonly (OrderTimes & { readonly at: number })[],
   beganAt: number,
 ): ConfirmationPoint[] {
-  const secondOf = (at: number): number => Math.max(1, Math.ceil((at - beganAt) / 1000));
-  const added = Map.groupBy(waits, ({ from }) => secondOf(from));
-  const removed = Map.groupBy(waits, ({ to, isDecided }) => (isDecided ? secondOf(to) : null));
-  const confirmations = Map.groupBy(confirmed, ({ at, acceptedAt }) => secondOf(Math.max(at, acceptedAt)));
+  const added = Map.groupBy(waits, ({ from }) => secondOf(from, beganAt));
+  const removed = Map.groupBy(waits, ({ to, isDecided }) => (isDecided ? secondOf(to, beganAt) : null));
+  const confirmations = Map.groupBy(confirmed, ({ at, acceptedAt }) => secondOf(Math.max(at, acceptedAt), beganAt));
   let backlog = 0;
-  return Array.from({ length: waits.reduce((last, { to }) => Math.max(last, secondOf(to)), 0) }, (_, index) => {
-    const second = index + 1;
-    const ofSecond = confirmations.get(second) ?? [];
-    const longestMs = ofSecond.reduce((max, { at, orderedAt }) => Math.max(max, at - orderedAt), 0);
-    backlog += (added.get(second)?.length ?? 0) - (removed.get(second)?.length ?? 0);
-    return {
-      second,
-      confirmed: ofSecond.length,
-      backlog,
-      longestMs: ofSecond.length > 0 ? Math.round(longestMs) : null,
-    };
-  });
+  return Array.from(
+    { length: waits.reduce((last, { to }) => Math.max(last, secondOf(to, beganAt)), 0) },
+    (_, index) => {
+      const second = index + 1;
+      const ofSecond = confirmations.get(second) ?? [];
+      const longestMs = ofSecond.reduce((max, { at, orderedAt }) => Math.max(max, at - orderedAt), 0);
+      backlog += (added.get(second)?.length ?? 0) - (removed.get(second)?.length ?? 0);
+      return {
+        second,
+        confirmed: ofSecond.length,
+        backlog,
+        longestMs: ofSecond.length > 0 ? Math.round(longestMs) : null,
+      };
+    },
+  );
 }

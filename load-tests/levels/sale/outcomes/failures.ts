@@ -13,6 +13,7 @@ const ORDINARY = new Set([
 const MAX_DETAIL_LENGTH = 200;
 
 export const NOT_SENT = 'NOT_SENT';
+export const REJECTED = 'REJECTED';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
 /** The last request of a buyer who gave up while the bank was still working. */
 export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
@@ -24,6 +25,7 @@ const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE',
 /** `server` replaces the usual name of what the request was sent to. */
 const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
   [NOT_SENT]: 'the buyer could not start on time',
+  [REJECTED]: 'the shop accepted the order, and rejected it later',
   [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
   CONNECTION_REFUSED: `nothing listened at the address of ${server ?? 'the shop'}`,
   TIMEOUT: `${server ?? 'the shop'} did not respond in time`,

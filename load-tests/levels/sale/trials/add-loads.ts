@@ -32,6 +32,8 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     beganAt: first.beganAt,
     firstSecond: first.firstSecond,
     orders: [...first.orders, ...second.orders],
+    failedBuyers: [...first.failedBuyers, ...second.failedBuyers],
+    turnedAway: first.turnedAway + second.turnedAway,
     seconds: first.seconds + second.seconds,
     sellingMs: first.sellingMs + second.sellingMs,
     counts: addCounts(both.map(({ counts }) => counts)),

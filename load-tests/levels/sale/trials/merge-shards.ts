@@ -12,11 +12,11 @@ import { sum } from '../../../engine/statistics/sum.ts';
 import { addCounts, addLatencies, addNumbers } from './add-loads.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
-import { measureConfirmations, type Period } from '../outcomes/confirmations.ts';
+import { type FailedBuyer, measureOutcomes } from '../outcomes/buyer-outcomes.ts';
+import type { Period } from '../outcomes/confirmations.ts';
 import { addFailures, hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import { type CheckedOrder, decisionsOf, outsideVerdict } from '../verdict/outside-check.ts';
-import { checkAccepted } from './sale-load.ts';
 import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';
 
 const MAX_FILE_BYTES = 500 * 2 ** 20;
@@ -29,6 +29,7 @@ interface ShardRun {
   readonly details: {
     readonly beganAt: number;
     readonly seatMapViolations: readonly string[];
+    readonly failedBuyers: readonly FailedBuyer[];
     readonly signs?: ShopSigns;
   };
 }
@@ -64,28 +65,32 @@ export async function mergeShards(
   const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
   const period = periodOf(shards, kept);
   const decisions = decisionsOf(kept);
-  const confirmations = period && measureConfirmations(kept, decisions, period);
-  const tables = period && measureSale({ ...first.details.signs, ...period, orders: kept, decisions });
+  const counts = addCounts(attempts.map((one) => one.counts));
+  const visits = {
+    counts,
+    orders,
+    failedBuyers: shards.flatMap(({ details }) => details.failedBuyers),
+    turnedAway: sum(attempts.map(({ buyers }) => buyers?.turnedAway ?? 0)),
+    buyerFailures: attempts.flatMap(({ buyerFailures = [] }) => buyerFailures),
+    fromSchedule: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSchedule)),
+  };
+  const outcomes = measureOutcomes(visits, { ...period, decisions, lostOrderIds });
+  const tables = measureSale({ ...first.details.signs, ...period, orders: kept, decisions });
   const load: Attempt = {
     ...first.attempt,
     ...tables,
+    ...outcomes,
     generatorDelayP99Ms: Math.max(...attempts.map(({ generatorDelayP99Ms = 0 }) => generatorDelayP99Ms)),
-    counts: addCounts(attempts.map(({ counts }) => counts)),
-    latencyMs: {
-      fromSchedule: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSchedule)),
-      fromSend: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSend)),
-      ...(confirmations && { toConfirmation: confirmations.latency }),
-    },
+    counts,
+    latencyMs: { ...outcomes.latencyMs, fromSend: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSend)) },
     figures: {
       ...addFigures(attempts),
-      ...confirmations?.figures,
-      ...tables?.figures,
+      ...outcomes.figures,
+      ...tables.figures,
       seatsSold,
       ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
     },
-    confirmations: confirmations?.timeline,
     failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
-    buyerFailures: addFailures(attempts.flatMap(({ buyerFailures = [] }) => buyerFailures)),
     saturated: attempts.some(({ saturated }) => saturated),
     cpuMsPerThousand: {},
     peakCores: {},
@@ -96,11 +101,7 @@ export async function mergeShards(
   const note = `${shards.length} shards sent the load, the first with: ${first.plan.command}. The latency of a single second is that of the slowest shard.`;
   return {
     plan: { ...first.plan, load: { ...first.load, shard: undefined }, notes: [...first.plan.notes, note] },
-    attempt: {
-      ...load,
-      ...checked,
-      violations: [...checkAccepted(load), ...checked.violations],
-    },
+    attempt: { ...load, ...checked },
   };
 }
 
@@ -111,6 +112,10 @@ function readShard(folder: RunFolder): ShardRun {
   if (attempt === undefined || attempt.status === 'failed')
     throw new CommandError(`The shard in ${folder.path} has no result. ${attempt?.why ?? 'It has not finished.'}`);
   if (attempt.isInterrupted) throw new CommandError(`The shard in ${folder.path} was interrupted.`);
+  if (attempt.buyers === undefined)
+    throw new CommandError(
+      `The shard in ${folder.path} lacks the outcomes of its buyers. Merge it with the release that made it.`,
+    );
   return { path: folder.path, plan, load: plan.load, attempt, details: attempt.details as ShardRun['details'] };
 }
 
@@ -140,9 +145,7 @@ function checkComplete(shards: readonly ShardRun[]): ShardRun {
   return first;
 }
 
-/** Shards of earlier releases have no times of decisions. */
-function periodOf(shards: readonly ShardRun[], orders: readonly CheckedOrder[]): Period | undefined {
-  if (shards.some(({ attempt }) => attempt.confirmations === undefined)) return undefined;
+function periodOf(shards: readonly ShardRun[], orders: readonly CheckedOrder[]): Period {
   const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
   const endedAt = Math.max(
     ...shards.map(({ details, attempt }) => details.beganAt + (attempt.figures['sellingMs'] ?? 0)),

@@ -1,23 +1,25 @@
 /** Runs the generator in its own process, against the lab's shop or any other. */
 import { addAbortListener } from 'node:events';
 import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
+import type { Simulated } from '@seatlog/view-contracts';
 import { curveSchedule } from '../../../engine/generator/arrival-schedule.ts';
 import { CLOCK_ORIGIN, steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
 import { Standstills } from '../../../engine/machine/standstills.ts';
-import { MAX_LATE_START_MS } from '../../../engine/plan/load-plan.ts';
+import { MAX_LATE_START_MS, type Threshold } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { CapacityStep, LimitStep, Measurement } from '../../../engine/run-folder/attempt.ts';
 import type { FoundPace } from '../../../engine/run-folder/rehearsal.ts';
 import { findCapacity } from '../../../engine/runner/load-steps.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
-import { judgeThresholds, limitOf, loadReaders } from '../../../engine/statistics/load-figures.ts';
+import { judgeThresholds, limitOf, limitsOf, loadReaders } from '../../../engine/statistics/load-figures.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { addLoads } from './add-loads.ts';
 import { type FanSecond, fanTimeOf } from '../measures/fan-time.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import type { SeenEvent } from '../measures/measured-sale.ts';
-import { type Confirmations, type Decisions, measureConfirmations } from '../outcomes/confirmations.ts';
+import { measureOutcomes, type Outcomes } from '../outcomes/buyer-outcomes.ts';
+import type { Decisions } from '../outcomes/confirmations.ts';
 import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
 import type { GeneratorJob, LoadResult } from '../buyers/generator.ts';
@@ -28,6 +30,7 @@ import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
 import { PaceSearch } from '../pace/pace-search.ts';
 import { isSpike, parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
 import { MAX_BUYERS } from '../shop/sale-stack.ts';
+import { defaultLimits } from '../verdict/default-limits.ts';
 import type { Checked } from '../verdict/sale-verdict.ts';
 import type { ShopObserver } from '../observers/shop-observer.ts';
 import { eventIdsOf } from '../venue.ts';
@@ -59,6 +62,8 @@ export interface Processes {
 
 export class SaleLoad implements AsyncDisposable {
   readonly generator: SaleGenerator;
+  /** What a running demo simulates. */
+  simulated: Simulated | undefined;
   readonly #context: SubjectContext;
   readonly #settings: Settings;
   readonly #decisions: DecisionSource;
@@ -73,7 +78,7 @@ export class SaleLoad implements AsyncDisposable {
   #foundPace: FoundPace | undefined;
   #steps: readonly LimitStep[] | undefined;
   /** The steps of a search, in their order. */
-  readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly confirmations: Confirmations }[] = [];
+  readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly outcomes: Outcomes }[] = [];
 
   constructor(
     context: SubjectContext,
@@ -186,12 +191,11 @@ export class SaleLoad implements AsyncDisposable {
     const steps = this.#steps;
     const { held, broken } = limitOf({ steps });
     const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
-    const keptOf = ({ orders }: LoadResult) => orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
-    const ofAll = measureConfirmations(keptOf(load), decisions, { ...load, observedUntil });
-    const measurement = measurementOf(load, stepAt(held ?? broken)?.confirmations ?? ofAll);
-    const shown = stepAt(broken ?? held) ?? { load, confirmations: ofAll };
+    const ofAll = measureOutcomes(load, { ...load, decisions, observedUntil, lostOrderIds });
+    const measurement = measurementOf(load, { ...ofAll, figures: (stepAt(held ?? broken)?.outcomes ?? ofAll).figures });
+    const shown = stepAt(broken ?? held) ?? { load, outcomes: ofAll };
     const { beganAt, sellingMs, endedAt } = shown.load;
-    const lastDecisionBy = endedAt + shown.confirmations.latency.max;
+    const lastDecisionBy = Math.max(endedAt, beganAt + 1000 * shown.outcomes.confirmations.length);
     const signs = this.#observer.signs(beganAt, beganAt + sellingMs);
     const { figures, ...tables } = measureSale({
       ...signs,
@@ -199,7 +203,7 @@ export class SaleLoad implements AsyncDisposable {
       beganAt,
       sellingMs,
       observedUntil: steps ? lastDecisionBy : observedUntil,
-      orders: keptOf(shown.load),
+      orders: shown.load.orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
       decisions,
       pids: processes.pids,
       isWithoutLog: this.#settings.mode === 'sync',
@@ -208,10 +212,11 @@ export class SaleLoad implements AsyncDisposable {
     return {
       ...measurement,
       ...tables,
+      defaultLimits: this.#defaultLimits,
       figures: {
         ...measurement.figures,
         ...figures,
-        confirmed: ofAll.latency.count,
+        confirmed: ofAll.figures['confirmed'] ?? 0,
         standstillMs: this.#standstills.msBetween(beganAt, lastDecisionBy),
         ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
         ...(startAt !== undefined && { lateStartMs: Math.max(0, load.beganAt - startAt) }),
@@ -224,13 +229,17 @@ export class SaleLoad implements AsyncDisposable {
         time: fanTimeOf(this.#seconds, load.fans.stepsMs),
       },
       steps,
-      confirmations: steps ? this.#timelineOfSteps() : ofAll.timeline,
+      confirmations: steps ? this.#timelineOfSteps() : ofAll.confirmations,
     };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     this.#standstills[Symbol.dispose]();
     return this.generator[Symbol.asyncDispose]();
+  }
+
+  get #defaultLimits(): Threshold[] {
+    return defaultLimits(this.#settings, this.#context.plan.load, this.simulated);
   }
 
   #offer(rate: number, saleStartsAt?: number): Promise<LoadResult> {
@@ -270,9 +279,9 @@ export class SaleLoad implements AsyncDisposable {
   }
 
   /** Leaves out the time between the steps, like the series. */
-  #timelineOfSteps(): Confirmations['timeline'] {
-    return this.#tried.flatMap(({ load: { firstSecond, lastSecond }, confirmations }) =>
-      confirmations.timeline
+  #timelineOfSteps(): Outcomes['confirmations'] {
+    return this.#tried.flatMap(({ load: { firstSecond, lastSecond }, outcomes }) =>
+      outcomes.confirmations
         .map((point) => ({ ...point, second: firstSecond + point.second - 1 }))
         .filter(({ second }) => second <= lastSecond),
     );
@@ -295,16 +304,18 @@ export class SaleLoad implements AsyncDisposable {
       accepted += load.orders.length;
       // The next step must not inherit a backlog.
       await settle(this.#decisions, accepted, settleMs, signal).catch(() => undefined);
-      const period = { ...load, observedUntil: steadyNow() };
-      const confirmations = measureConfirmations(load.orders, await this.#decisions.read(load.orders), period);
-      tried.push({ rate, load, confirmations });
+      const decisions = await this.#decisions.read(load.orders);
+      const outcomes = measureOutcomes(load, { ...load, decisions, observedUntil: steadyNow() });
+      tried.push({ rate, load, outcomes });
       if (signal.aborted) return null;
-      const missed = judgeThresholds(thresholds, measurementOf(load, confirmations)).filter(({ held }) => !held);
-      const { p50, p95, p99, max } = load.fromSchedule;
-      const { confirmedPerSecond, maxBacklog } = confirmations.figures;
+      const required = limitsOf({ thresholds }, { defaultLimits: this.#defaultLimits });
+      const limits = judgeThresholds(required, measurementOf(load, outcomes));
+      const missed = limits.filter(({ held }) => !held);
+      const { p50, p95, p99, max } = outcomes.latencyMs.fromSchedule ?? load.fromSchedule;
+      const { confirmedPerSecond, maxBacklog } = outcomes.figures;
       const ackedPerSecond = (1000 * load.counts.acked) / load.sellingMs;
       const speeds = { ackedPerSecond, confirmedPerSecond, maxBacklog, p50Ms: p50, p95Ms: p95, p99Ms: p99, maxMs: max };
-      return { offeredPerSecond: rate, ...speeds, held: missed.length === 0, missed };
+      return { offeredPerSecond: rate, ...speeds, held: missed.length === 0, limits, missed };
     };
     this.#steps = (await findCapacity(offer, firstRate, BISECTIONS)).steps;
     return tried.map(({ load }) => load).reduce(addLoads);
@@ -317,12 +328,13 @@ function isCpuFull(machineShare: number, { peakCores }: Processes): boolean {
   return Math.max(machineShare, ...ofShop) >= FULL_CPU;
 }
 
-function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMeasurement {
-  const { seconds, counts, fromSchedule, fromSend, failures, buyerFailures, generatorDelayP99Ms } = load;
+function measurementOf(load: LoadResult, outcomes?: Outcomes): LoadMeasurement {
+  const { seconds, counts, fromSchedule, fromSend, failures, generatorDelayP99Ms } = load;
   return {
+    ...outcomes,
     seconds,
     counts: { ...counts, delivered: 0 },
-    latencyMs: { fromSchedule, fromSend, ...(confirmations && { toConfirmation: confirmations.latency }) },
+    latencyMs: { fromSchedule, fromSend, ...outcomes?.latencyMs },
     figures: {
       sellingMs: load.sellingMs,
       connectionLimit: load.connectionLimit,
@@ -330,10 +342,9 @@ function measurementOf(load: LoadResult, confirmations?: Confirmations): LoadMea
       ...load.crowd,
       ...load.shoppers,
       ...load.fans?.figures,
-      ...confirmations?.figures,
+      ...outcomes?.figures,
     },
     failures,
-    buyerFailures,
     generatorDelayP99Ms,
   };
 }
@@ -349,20 +360,4 @@ export function hasKeptUp(load: LoadResult, settings?: Settings): boolean {
   const maxMs = seconds * 1000 + providerMs + MAX_OVERRUN_MS;
   const busyMs = atProvider > 0 ? load.sellingMs : endedAt - beganAt;
   return served >= counts.offered * MIN_SERVED_SHARE && busyMs <= maxMs;
-}
-
-/** Names the reason if no order was accepted. */
-export function checkAccepted({ counts, failures = [], figures }: LoadMeasurement): readonly string[] {
-  if (counts.acked > 0) return [];
-  const [refusal] = Object.entries(counts.refused).sort(([, a], [, b]) => b - a)[0] ?? [];
-  const [main] = failures;
-  const reason =
-    main !== undefined
-      ? `${main.explanation} (${main.reason})`
-      : figures['soldOutBuyers']
-        ? 'the hall is sold out'
-        : refusal === undefined
-          ? 'no buyer tried to pay'
-          : `the shop refused them with ${refusal}`;
-  return [`No order was accepted: ${reason}.`];
 }

@@ -14,7 +14,6 @@ import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from 
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
 import { quantileOf } from '../../../engine/statistics/attempt-figures.ts';
 import { median } from '../../../engine/statistics/median.ts';
-import { theoryPerSecond } from '../../../engine/statistics/worker-theory.ts';
 import { setSwitches } from '../shop/api-switches.ts';
 import { type Decisions, PROMPT_MS } from '../outcomes/confirmations.ts';
 import { hasUndecidedPayments } from '../outcomes/failures.ts';
@@ -23,11 +22,11 @@ import { FaultInjector } from '../faults/fault-injector.ts';
 import { afterReconciliation, withoutLateOrders } from '../verdict/full-audit.ts';
 import type { LoadResult } from '../buyers/generator.ts';
 import { mailFigures } from '../observers/mail-times.ts';
-import { parseMix, profiles } from '../buyers/profiles.ts';
+import { profiles } from '../buyers/profiles.ts';
 import { placeOpeningOrder } from '../shop/opening-order.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { buyersBeforeFault } from '../faults/sale-faults.ts';
-import { checkAccepted, hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
+import { hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
@@ -198,23 +197,6 @@ export class SaleTrial implements Trial {
     return { acks: [acks], acksOfLost: hasLost && mode === 'async' ? [acks] : [], partitions };
   }
 
-  /**
-   * Ends the simulated work of an experiment whose workers cannot keep up, because their backlog could take minutes.
-   * Such an attempt is saturated, so it has a confirmed rate but no latencies. A load test waits for its backlog.
-   */
-  async #skipBacklog(
-    { counts, seconds }: LoadResult,
-    theory: number | undefined,
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    const accepted = counts.acked / seconds;
-    if (this.#context.plan.load !== undefined || theory === undefined || theory >= 0.99 * accepted) return false;
-    // Unless the backlog has clearly grown, prompt confirmations after the selling would count for the rate.
-    if (theory > accepted / 2) await systemSleep(PROMPT_MS, signal);
-    this.#stack.simulate({ workPerSeatMs: 0 });
-    return true;
-  }
-
   /** Waits as long as the workers make progress. After a timeout, the audit reports what is unfinished. */
   async #waitUntilIdle(signal: AbortSignal): Promise<boolean> {
     for (;;) {
@@ -238,7 +220,6 @@ export class SaleTrial implements Trial {
     signal: AbortSignal,
   ): Promise<Measurement> {
     const { endpoints } = this.#stack;
-    const isOverloaded = await this.#skipBacklog(load, theoryOf(this.#settings, load)?.theoryPerSecond, signal);
     this.#context.onProgress('waiting until all work is done, then auditing', 'checking');
     const isIdle = await this.#waitUntilIdle(signal);
     const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), processes };
@@ -265,7 +246,6 @@ export class SaleTrial implements Trial {
       refusalP99Ms: quantileOf(load.ofRefusals, 'p99'),
       seenByBuyerP50Ms: quantileOf(seenByBuyerMs, 'p50'),
       faults: fault?.killed.length,
-      ...(this.#context.plan.load?.findsLimit ? {} : theoryOf(this.#settings, load, recordsByPartition)),
       beforeFaultP50Ms: fault === null ? undefined : latencyBefore(load, fault),
       acceptedAfterLeaving,
       staleSeatLocks: checkRedis(facts).length,
@@ -286,12 +266,11 @@ export class SaleTrial implements Trial {
       unfinished,
       shop: this.#shopSettings(Boolean(verdict.lost?.found)),
       violations: [
-        ...checkAccepted(measurement),
         ...violations,
         ...this.#faults.problems,
         ...checkProfile(load, this.#settings, this.#venue.seatIds.length - figures.seatsSold),
       ],
-      saturated: isOverloaded || (fault === null && !hasKeptUp(load, this.#settings)),
+      saturated: fault === null && !hasKeptUp(load, this.#settings),
       // A shared shop has more partitions than the sale uses.
       recordsByPartition: recordsByPartition.slice(
         0,
@@ -329,18 +308,6 @@ export class SaleTrial implements Trial {
   }
 }
 
-/** Refused buyers count, because they wanted to order too. */
-function theoryOf(
-  settings: Settings,
-  { counts, seconds, otherRequests, shoppers }: LoadResult,
-  records?: readonly number[],
-) {
-  if (settings['work-per-seat'] === 0 || settings.mode === 'sync') return undefined;
-  const oneWorkerPerSecond = 1000 / settings['work-per-seat'] / (1 + parseMix(settings.mix).pairs);
-  const offered = (counts.acked + counts.dropped + (shoppers ?? otherRequests).failedBuyers) / seconds;
-  return { theoryPerSecond: theoryPerSecond(settings, offered, oneWorkerPerSecond, records), oneWorkerPerSecond };
-}
-
 function rowTimes({ orders }: LoadResult, decisions: Decisions) {
   const rows = orders.flatMap(({ orderId, acceptedAt }) =>
     [decisions.get(orderId)?.rowAt ?? []].flat().map((at) => ({ at, acceptedAt })),
@@ -358,10 +325,9 @@ function latencyBefore({ orders, beganAt }: LoadResult, { atMs }: FaultRecord): 
 
 function checkProfile({ crowd, counts }: LoadResult, settings: Settings, unsoldSeats: number): readonly string[] {
   const allowsOne = settings.profile === 'hot-seat' && settings.guards !== 'none' && settings.fault === 'none';
-  const { errorPages = 0, soldOutBuyers = 0 } = crowd ?? {};
+  const { soldOutBuyers = 0 } = crowd ?? {};
   return [
     allowsOne && counts.acked > 1 && `${counts.acked} orders were accepted for one seat.`,
-    errorPages > 0 && `${errorPages} buyers got an error or were never served.`,
     soldOutBuyers > 0 && unsoldSeats > 0 && `Buyers saw "sold out", but ${unsoldSeats} seats are not sold.`,
   ].filter((problem) => problem !== false);
 }

@@ -53,7 +53,7 @@ export class SaleTurns {
     this.#turnsLeftInHall -= 1;
     await waitUntilSettled();
     const source = storedDecisions(this.#endpoints.databaseUrl, [this.#eventId], this.#clock);
-    const { beganAt, orders, counts, otherRequests } = await this.#load.generator.call(
+    const { beganAt, orders, counts, failedBuyers } = await this.#load.generator.call(
       'offer',
       'measurement',
       rate,
@@ -78,7 +78,7 @@ export class SaleTurns {
     const rateOf = (times: readonly number[]): number => rateOfTurn(times, seconds, burstAt);
     return {
       // Without the buyers who were meant to get no seat, such as those with a declined card.
-      offeredPerSecond: (counts.acked + counts.dropped + otherRequests.failedBuyers) / seconds,
+      offeredPerSecond: (counts.acked + failedBuyers.length) / seconds,
       ratePerSecond: rateOf(orders.map(({ acceptedAt }) => acceptedAt)),
       confirmedPerSecond: rateOf(decided.map(({ at }) => at)),
       ...(orders.length > 0 && {

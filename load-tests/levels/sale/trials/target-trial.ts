@@ -13,9 +13,8 @@ import type { Settings } from '../../../engine/plan/settings.ts';
 import type { Hall, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
 import { jsonLines } from '../../../engine/run-folder/run-folder.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
-import { hintsOf, largestStages, MAX_BACKLOG_GROWTH } from '../../../engine/statistics/hints.ts';
 import { measureSale } from '../measures/measure-sale.ts';
-import { backlogGrowth, type Decisions, waitsOf } from '../outcomes/confirmations.ts';
+import type { Decisions } from '../outcomes/confirmations.ts';
 import { hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
@@ -30,7 +29,7 @@ import {
   readOrders,
 } from '../verdict/outside-check.ts';
 import { profiles } from '../buyers/profiles.ts';
-import { checkAccepted, hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
+import { hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
 import { settle } from '../observers/decision-source.ts';
 import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
@@ -44,13 +43,11 @@ const SEATS_PER_SESSION = 4;
 const MAX_MINUTES_UNTIL_SALE = 30;
 const MIN_LIVE_SECONDS = 3;
 const LIVE_SECONDS = 8;
-/** While an order has waited this long for its worker, the control room says that orders wait. */
-const LONG_WAIT_MS = 2000;
 
 /** What the lab may know about a running shop, apart from its URL. None of it is stored with the run. */
 export interface ShopAccess extends ObserverAccess, Omit<SiteOptions, 'url'> {
   readonly stores?: Stores | undefined;
-  /** Whether each second gets the stages and the hints that the control room shows. */
+  /** Whether each second gets the stages that the control room shows. */
   readonly measuresSeconds?: boolean | undefined;
   readonly simulated?: (() => Simulated) | undefined;
   /** By name, if the shop runs on this machine. */
@@ -123,6 +120,7 @@ export class TargetTrial implements Trial {
         listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
       }
     };
+    this.#load.simulated = this.#access.simulated?.();
     this.#result = await this.#load.measure(rate, this.#saleStartsAt);
   }
 
@@ -188,11 +186,11 @@ export class TargetTrial implements Trial {
       shop: { ...shop, acksOfLost },
       counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
       figures: { ...load.figures, ...mails, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
-      violations: [...checkAccepted(load), ...checked.violations],
       saturated: !hasKeptUp(result),
       details: {
         beganAt: result.beganAt,
         seatMapViolations,
+        ...(this.#plan.shard && { failedBuyers: result.failedBuyers }),
         signs: this.#observer.signs(result.beganAt, result.endedAt),
       },
     };
@@ -218,12 +216,7 @@ export class TargetTrial implements Trial {
     const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > period.beganAt);
     if (seconds < MIN_LIVE_SECONDS || orders.length === 0) return undefined;
     const signs = this.#observer.signs(period.beganAt, now);
-    const { stages, members, figures } = measureSale({ ...signs, ...period, orders, decisions });
-    const isBehind =
-      backlogGrowth(waitsOf(orders, decisions, period), period) >= MAX_BACKLOG_GROWTH ||
-      orders.some(({ orderId, acceptedAt }) => !decisions.has(orderId) && now - acceptedAt >= LONG_WAIT_MS);
-    const sentences = [...largestStages(stages).slice(0, 1), ...hintsOf(members, figures, isBehind)];
-    return { stages, isBehind, text: `The last ${seconds} s: ${sentences.join(' ')}` };
+    return { stages: measureSale({ ...signs, ...period, orders, decisions }).stages };
   }
 
   async open(): Promise<void> {

@@ -1,0 +1,151 @@
+/** Gives each buyer exactly one outcome, and measures the times of all buyers. It needs nothing but orders and decisions. Pure. */
+import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
+import type { Failure, Latency, Measurement } from '../../../engine/run-folder/attempt.ts';
+import type { BuyerCounts, TicketPoint } from '../../../engine/run-folder/sale-facts.ts';
+import { NEVER_MS } from '../../../engine/statistics/numbers.ts';
+import { type Decisions, measureConfirmations, type OrderTimes, type Period, secondOf } from './confirmations.ts';
+import { addFailures, explain, REJECTED } from './failures.ts';
+
+export interface FailedBuyer {
+  readonly userId: string;
+  /** When the buyer ordered. For those who also queue and shop, when they gave up. */
+  readonly at: number;
+  readonly reason: string;
+}
+
+/** What the generator knows about its buyers. */
+export interface Visits {
+  readonly counts: { readonly offered: number };
+  readonly orders: readonly (OrderTimes & { readonly userId: string })[];
+  readonly failedBuyers: readonly FailedBuyer[];
+  /** The buyers who ended without an order and without a failure. */
+  readonly turnedAway: number;
+  readonly buyerFailures: readonly Failure[];
+  /** To the response, of the accepted orders. */
+  readonly fromSchedule: Latency;
+}
+
+export interface Ending extends Period {
+  readonly decisions: Decisions;
+  readonly lostOrderIds?: ReadonlySet<string> | undefined;
+}
+
+export interface Outcomes extends Pick<Measurement, 'latencyMs' | 'figures'> {
+  readonly buyers: BuyerCounts;
+  readonly buyerFailures: readonly Failure[];
+  readonly confirmations: NonNullable<Measurement['confirmations']>;
+}
+
+/** A buyer who wanted a ticket from `at` on. */
+type Buyer = { readonly at: number } & (
+  | { readonly outcome: 'ticket'; readonly ticketAt: number }
+  | { readonly outcome: 'failed'; readonly reason: string }
+  | { readonly outcome: 'lost' | 'unfinished' }
+);
+
+export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
+  const all = buyersOf(visits, ending);
+  const count = (outcome: Buyer['outcome']): number => all.filter((buyer) => buyer.outcome === outcome).length;
+  const [ticket, failed, lost, { turnedAway }] = [count('ticket'), count('failed'), count('lost'), visits];
+  const buyers = {
+    ticket,
+    turnedAway,
+    failed,
+    lost,
+    unfinished: visits.counts.offered - ticket - turnedAway - failed - lost,
+  };
+  const toTicket = LatencyHistogram.of(ticketTimesOf(all)).summary();
+  const toConfirmation = withUnserved(toTicket, ticket, all.length - ticket);
+  const fromSchedule = withUnserved(visits.fromSchedule, all.length - failed - lost, failed + lost);
+  const kept = visits.orders.filter(({ orderId }) => !ending.lostOrderIds?.has(orderId));
+  const { figures, timeline } = measureConfirmations(kept, ending.decisions, ending);
+  const { p50: confirmP50Ms, p95: confirmP95Ms, p99: confirmP99Ms, max: confirmMaxMs } = toConfirmation;
+  const noTicketMs = Math.round(longestWithoutTicket(all, ending));
+  const bySecond = Map.groupBy(all, ({ at }) => secondOf(at, ending.beganAt));
+  const length = bySecond.keys().reduce((last, second) => Math.max(last, second), timeline.length);
+  return {
+    buyers,
+    buyerFailures: failuresOf(all, visits),
+    latencyMs: { fromSchedule, toConfirmation },
+    figures: { ...figures, confirmP50Ms, confirmP95Ms, confirmP99Ms, confirmMaxMs, noTicketMs },
+    confirmations: Array.from({ length }, (_, index) => ({
+      ...(timeline[index] ?? { second: index + 1, confirmed: 0, backlog: 0, longestMs: null }),
+      ...ticketPointOf(bySecond.get(index + 1) ?? []),
+    })),
+  };
+}
+
+/** Leaves out those who were turned away. The worst thing that happened to a buyer decides. */
+function buyersOf({ orders, failedBuyers }: Visits, { decisions, lostOrderIds }: Ending): Buyer[] {
+  const failures = new Map(failedBuyers.map((buyer) => [buyer.userId, buyer]));
+  const byBuyer = Map.groupBy(orders, ({ userId }) => userId);
+  const withOrders = [...byBuyer].map(([userId, own]): Buyer => {
+    const at = Math.min(...own.map(({ orderedAt }) => orderedAt));
+    if (own.some(({ orderId }) => lostOrderIds?.has(orderId))) return { at, outcome: 'lost' };
+    const decided = own.flatMap(({ orderId }) => decisions.get(orderId) ?? []);
+    const tickets = decided.flatMap((decision) => (decision.isRejected ? [] : decision.at));
+    const reason = failures.get(userId)?.reason;
+    if (reason !== undefined) return { at, outcome: 'failed', reason };
+    if (tickets.length > 0) return { at, outcome: 'ticket', ticketAt: Math.max(at, Math.min(...tickets)) };
+    return decided.length < own.length ? { at, outcome: 'unfinished' } : { at, outcome: 'failed', reason: REJECTED };
+  });
+  const others = failedBuyers.filter(({ userId }) => !byBuyer.has(userId));
+  return [...withOrders, ...others.map(({ at, reason }): Buyer => ({ at, outcome: 'failed', reason }))];
+}
+
+const ticketTimesOf = (buyers: readonly Buyer[]): number[] =>
+  buyers.flatMap((buyer) => (buyer.outcome === 'ticket' ? buyer.ticketAt - buyer.at : []));
+
+/** Ranks the `unserved` buyers behind the `served` ones, so that refusing buyers cannot improve a percentile. */
+function withUnserved(latency: Latency, served: number, unserved: number): Latency {
+  if (served > 0 && unserved === 0) return latency;
+  const histogram = LatencyHistogram.decode(latency.histogram ?? '');
+  const at = (percent: number): number => {
+    const rank = Math.ceil((percent * (served + unserved)) / 100);
+    return served === 0 || rank > served ? NEVER_MS : histogram.percentile((100 * (rank - 0.5)) / served);
+  };
+  return { ...latency, p50: at(50), p95: at(95), p99: at(99), p999: at(99.9), max: NEVER_MS };
+}
+
+function failuresOf(buyers: readonly Buyer[], { buyerFailures }: Visits): Failure[] {
+  const explanations = new Map(buyerFailures.map(({ reason, explanation }) => [reason, explanation]));
+  const reasons = buyers.flatMap((buyer) => (buyer.outcome === 'failed' ? buyer.reason : []));
+  return addFailures(
+    [...Map.groupBy(reasons, (reason) => reason)].map(([reason, { length: count }]) => {
+      return { reason, count, explanation: explanations.get(reason) ?? explain(reason) };
+    }),
+  );
+}
+
+/** The longest time from a buyer's order, or from a ticket while others still waited, to the next ticket of anybody. */
+function longestWithoutTicket(buyers: readonly Buyer[], { beganAt, sellingMs, observedUntil }: Period): number {
+  const changes = buyers
+    .flatMap((buyer) => [
+      { at: buyer.at, waiting: Number(buyer.outcome === 'ticket' || buyer.outcome === 'unfinished') },
+      ...(buyer.outcome === 'ticket' ? [{ at: buyer.ticketAt, waiting: -1 }] : []),
+    ])
+    .sort((a, b) => a.at - b.at || b.waiting - a.waiting);
+  let longest = 0;
+  let waiting = 0;
+  let since: number | null = null;
+  for (const change of changes) {
+    since ??= change.at;
+    longest = Math.max(longest, change.at - since);
+    waiting += change.waiting;
+    if (change.waiting < 0) since = waiting > 0 ? change.at : null;
+  }
+  const end = waiting > 0 ? observedUntil : beganAt + sellingMs;
+  return Math.max(longest, end - (since ?? end));
+}
+
+function ticketPointOf(buyers: readonly Buyer[]): TicketPoint {
+  const times = ticketTimesOf(buyers)
+    .map(Math.round)
+    .sort((a, b) => a - b);
+  return {
+    ticketP99Ms: buyers.length === 0 ? null : (times[Math.ceil((99 * buyers.length) / 100) - 1] ?? NEVER_MS),
+    longestTicketMs: times.at(-1) ?? null,
+    failedBuyers: buyers.filter(({ outcome }) => outcome === 'failed').length,
+    lostBuyers: buyers.filter(({ outcome }) => outcome === 'lost').length,
+  };
+}
