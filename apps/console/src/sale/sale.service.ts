@@ -272,13 +272,14 @@ export class SaleService {
   }
 }
 
-function statisticsOf(
+export function statisticsOf(
   { seats, orders, minutes }: SaleRows,
   hall: readonly ListedSeat[],
 ): Omit<SaleStatistics, 'outbox'> {
   const sold = new Set(seats.filter(({ isSold }) => isSold).map(({ seatId }) => seatId));
   return {
     revenue: seats.reduce((sum, { paid }) => sum + paid, 0),
+    issuedBlocked: sold.size - hall.filter(({ seatId }) => sold.has(seatId)).length,
     orders: {
       pending: orders.get('PENDING') ?? 0,
       confirmed: orders.get('CONFIRMED') ?? 0,

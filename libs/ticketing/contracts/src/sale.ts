@@ -31,6 +31,8 @@ export interface SeatComparison {
 
 export interface SaleStatistics {
   readonly revenue: number;
+  /** Blocked seats that an operator has issued. The other counts of seats leave them out. */
+  readonly issuedBlocked: number;
   readonly orders: Readonly<Record<'pending' | 'confirmed' | 'rejected' | 'cancelled', number>>;
   readonly sections: readonly {
     readonly name: string;

@@ -1,6 +1,6 @@
 /** The latest sales in the log, the database and the lock. Solid is sold, hatched is held, and dotted is missing. */
 import type { ComparedSeat, Sale, SeatCopy } from '@seatlog/contracts';
-import { formatDuration, formatNumber } from '../../page/formats.ts';
+import { countOf, formatDuration, formatNumber } from '../../page/formats.ts';
 import { priceColourNumber } from '../../seat-map/map-theme.ts';
 import { isNarrow } from '../../theme/theme.ts';
 import { isTooSlow, unavailableSince } from './sale-texts.ts';
@@ -19,6 +19,7 @@ export const colourOf = ({ event }: Sale, price: number): number => priceColourN
 export function ThreeCounts({ sale }: { readonly sale: Sale }) {
   const cells = isNarrow.value ? 20 : 44;
   const seats = sale.latest.slice(-cells);
+  const issuedBlocked = sale.statistics?.issuedBlocked ?? 0;
   const slots = Array.from({ length: cells }, (_, index) => seats[index]);
   return (
     <section class={`ruled ${styles['counts']}`} aria-label="Sold seats in the log, the database and the lock">
@@ -27,6 +28,14 @@ export function ThreeCounts({ sale }: { readonly sale: Sale }) {
           The latest seats in the order of their sale, in the colour of their price. Hatched: held. Dotted: missing.
         </p>
       </div>
+      {issuedBlocked > 0 && (
+        <div>
+          <p>
+            These counts leave out {countOf(issuedBlocked, 'blocked seat')} that you have issued. The door and the
+            exports count {countOf((sale.sold.database ?? 0) + issuedBlocked, 'ticket')}.
+          </p>
+        </div>
+      )}
       {COPIES.map(({ copy, name, role }) => (
         <div key={copy} role="group" aria-label={name}>
           <div>
