@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { BookingProblem, normalizeSeatIds, orderIdOf } from '@seatlog/booking';
 import type { IssueRequest } from '@seatlog/contracts';
+import { describeSeat, type HallSeat } from '@seatlog/seating-plans';
 import { CatalogueService } from '../catalogue/catalogue.service.ts';
 import { assertKnown } from '../checkout/1-check.ts';
 import { LockStep } from '../checkout/2-lock.ts';
@@ -46,9 +47,18 @@ export class BoxOfficeService {
     }
     const entry = { event, parkedSeats, prices };
     assertKnown(seatIds, entry);
-    const refusal = event.cancelledAt ? new BookingProblem('SALE_ENDED', 'The event has been cancelled') : null;
+    const refusal = event.cancelledAt
+      ? new BookingProblem('SALE_ENDED', 'The event has been cancelled')
+      : priceProblem(isFree ? [] : hall.withoutPrice(seatIds));
     return { command, entry, orderId: orderIdOf(command), seatIds, needsPlace: false, mayStart: true, refusal };
   }
+}
+
+function priceProblem(unpriced: readonly HallSeat[]): BookingProblem | null {
+  if (unpriced.length === 0) return null;
+  const names = unpriced.map(describeSeat).join('; ');
+  const detail = `A seat without a price cannot be sold (${names}). Issue it to a guest, or give it a price in the event file`;
+  return new BookingProblem('VALIDATION', detail, { members: { seats: unpriced.map(({ seatId }) => seatId) } });
 }
 
 function toCommand(eventId: string, { kind, key, ...request }: IssueRequest): OrderCommand {

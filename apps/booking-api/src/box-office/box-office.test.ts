@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { CancellationRepository, CatalogueRepository, OrderRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { apiFixture, get, PRICE, reserve, seat, seats } from '../testing/api-fixture.ts';
 
 const OPERATOR_SECRET = 'the-secret-of-the-operator';
@@ -93,6 +93,19 @@ it('E21: the box office sells at the list price without the provider, and only i
   await record(orderId);
   expect((await get(api.app, `/reservations/${token}`, 'DELETE')).body).toMatchObject({ code: 'NOT_REFUNDABLE' });
   expect(api.publisher.written).toEqual([]);
+});
+
+it('E21: a seat without a price is given away but not sold, and a blocked seat whose file says 0 is sold for that', async () => {
+  const usual = api.repository.seats;
+  onTestFinished(() => void (api.repository.seats = usual));
+  const changes = { [seat(9)]: { price: 0, blocked: true, hasZeroPrice: true as const }, [BLOCKED]: { price: 0 } };
+  api.repository.seats = usual.map((each) => ({ ...each, ...changes[each.seatId] }));
+  await changeEvent({});
+  const refused = await issue({ kind: 'box-office', seats: [seat(1), seat(9), BLOCKED] });
+  expect(refused).toMatchObject({ code: 'VALIDATION', seats: [BLOCKED], detail: expect.stringContaining('a guest') });
+  expect(api.publisher.written).toEqual([]);
+  expect(await issue({ kind: 'box-office', seats: [seat(1), seat(9)] })).toMatchObject({ total: { amount: PRICE } });
+  expect(await issue()).toMatchObject({ status: 202, total: { amount: 0 } });
 });
 
 it('E21: an operator is bound by no time or limit of the sale, but cannot issue tickets for a cancelled event', async () => {

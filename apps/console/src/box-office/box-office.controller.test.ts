@@ -54,7 +54,7 @@ async function call(path: string, payload?: object, secret = 'secret') {
 it('E21: offers the seats of a part with their states, and reads a hall again only if it has changed', async () => {
   const { seats, ...offer } = await call('sale/gala/seats');
   expect(offer).toMatchObject({ eventName: 'Gala', currency: 'EUR', parts: ['A', 'B'] });
-  expect(offer.performance).toBe('Gala (Sat 16 May 2020, 14:30)');
+  expect(offer.performance).toBe('Gala (Sat 16 May 2020, 14:30 BST)');
   expect(seats).toMatchObject(['free', 'held', 'sold', 'blocked', 'sold'].map((state) => ({ state })));
   const last = { seatId: 'gala:B-7-5', place: 'B, row 7, seat 5', row: '7', label: '5', price: 100, state: 'blocked' };
   expect((await call('sale/gala/seats?part=1')).seats).toEqual([last]);
@@ -63,6 +63,8 @@ it('E21: offers the seats of a part with their states, and reads a hall again on
   expect((await call('sale/gala/seats?part=1')).seats).toMatchObject([{ price: 200 }]);
   expect((await call('sale/jazz/seats?part=1')).seats).toMatchObject([{ seatId: 'jazz:B-7-5' }]);
   expect((await call('sale/none/seats')).status).toBe(404);
+  event.revision = 0;
+  expect((await call('sale/gala/seats')).seats).toMatchObject([0, 0, 0, null, null].map((price) => ({ price })));
 });
 
 it("E21: issues through the booking API, and returns the shop's link, the API's problem, or why it is unreachable", async () => {

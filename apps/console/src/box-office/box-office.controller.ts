@@ -9,7 +9,7 @@ import {
   type SeatOffer,
 } from '@seatlog/contracts';
 import { SeatLock } from '@seatlog/seat-lock';
-import { describeTicketPlace, performanceName } from '@seatlog/seating-plans';
+import { describeTicketPlace, listPriceOf, performanceWithZone } from '@seatlog/seating-plans';
 import { z } from 'zod';
 import { OperatorGuard } from '../http/operator.guard.ts';
 import { requireEvent } from '../http/require-event.ts';
@@ -47,20 +47,20 @@ export class BoxOfficeController {
     const listed = parts[part]?.seats ?? [];
     const locks = await this.seatLock.readSeats(listed.map(({ seatId }) => seatId));
     const seats = listed.map((seat, index): OfferedSeat => {
-      const { seatId, rowLabel: row, seatLabel: label, price, blocked } = seat;
+      const { seatId, rowLabel: row, seatLabel: label, blocked } = seat;
       const state = STATES[locks[index]?.state ?? 'FREE'];
       return {
         seatId,
         place: describeTicketPlace(seat),
         row,
         label,
-        price,
+        price: listPriceOf(seat),
         state: blocked && state === 'free' ? 'blocked' : state,
       };
     });
     return {
       eventName,
-      performance: performanceName(event),
+      performance: performanceWithZone(event),
       currency,
       maxSeats: MAX_SEATS_PER_ORDER,
       parts: parts.map(({ name }) => name),

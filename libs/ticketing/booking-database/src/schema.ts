@@ -47,6 +47,7 @@ export interface SeatsTable {
   row_name: string;
   number: number;
   price: number;
+  has_zero_price: Generated<boolean>;
   row_label: string | null;
   seat_label: string | null;
   category: string | null;

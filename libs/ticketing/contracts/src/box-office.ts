@@ -37,7 +37,8 @@ export interface OfferedSeat {
   readonly row: string;
   /** Empty for standing room. */
   readonly label: string;
-  readonly price: number;
+  /** Null for a blocked seat without a price, which only a guest can get. */
+  readonly price: number | null;
   /** `blocked` is free, but not on sale. */
   readonly state: 'free' | 'blocked' | 'held' | 'sold';
 }

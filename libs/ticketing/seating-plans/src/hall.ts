@@ -24,7 +24,10 @@ export interface HallSeat {
   /** Empty for standing room. */
   readonly seatLabel: string;
   readonly category: string;
+  /** A blocked seat without a price has 0. `listPriceOf` tells it from a free one. */
   readonly price: number;
+  /** Set for a blocked seat whose file says 0. */
+  readonly hasZeroPrice?: true;
   /** null for standing room, and for all seats of a hall that is drawn as arcs. */
   readonly position: Position | null;
   readonly flags: readonly SeatFlag[];
@@ -164,6 +167,11 @@ export interface StoredEvent extends Omit<EventDetails, 'logoFile'> {
   /** Increases with every change of the event or its seats. */
   readonly revision: number;
   readonly cancelledAt?: Date | null;
+}
+
+/** Returns null for a seat without a price, which can be given to a guest, but not sold. */
+export function listPriceOf({ price, blocked, hasZeroPrice }: HallSeat): number | null {
+  return blocked && price === 0 && hasZeroPrice !== true ? null : price;
 }
 
 export type SeatLabels = Pick<HallSeat, 'sectionLabel' | 'rowLabel' | 'seatLabel' | 'standing'>;

@@ -10,6 +10,7 @@ export {
   type HallDrawing,
   type HallSeat,
   type HallSection,
+  listPriceOf,
   type Logo,
   type Organiser,
   plainSeat,

@@ -1,5 +1,5 @@
 import { deflateSync, inflateSync } from 'node:zlib';
-import type { EventDefinition, EventDetails, Hall, HallSeat } from './hall.ts';
+import { type EventDefinition, type EventDetails, type Hall, type HallSeat, listPriceOf } from './hall.ts';
 import { PriceList } from './price-list.ts';
 
 /** The texts of both price lists, and the compressed hall. None of them contains the id of the event. */
@@ -14,8 +14,12 @@ export interface PackedEvent {
   readonly hall: PackedHall;
 }
 
-/** A seat has only the fields in which it differs from the seat before it. Without a number, it has the next one. */
-type PackedSeat = Partial<Omit<HallSeat, 'seatId' | 'seatLabel'> & { readonly seatLabel: string | null }>;
+/**
+ * A seat has only the fields in which it differs from the seat before it. Without a number, it has the next one.
+ * `hasZeroPrice` is never taken from the seat before.
+ */
+type PackedSeat = Partial<FullSeat>;
+type FullSeat = Omit<HallSeat, 'seatId' | 'seatLabel'> & { readonly seatLabel: string | null };
 
 /**
  * A hall in a few kilobytes, so that a service can keep those of all events. Its prices are enough to sell its seats.
@@ -60,6 +64,13 @@ export class PackedHall {
     return [...this.prices.keys(), ...this.blocked.keys()];
   }
 
+  /** Returns those of the seats that have no price. It unpacks the hall only if one of them is blocked and costs 0. */
+  withoutPrice(seatIds: readonly string[]): HallSeat[] {
+    const candidates = new Set(seatIds.filter((seatId) => this.blocked.get(seatId) === 0));
+    if (candidates.size === 0) return [];
+    return this.unpack().seats.filter((seat) => candidates.has(seat.seatId) && listPriceOf(seat) === null);
+  }
+
   /** The result needs about 250 bytes per seat, so do not keep it for every event. */
   unpack(): Hall {
     const hall = this.#inflate();
@@ -92,14 +103,16 @@ function packSeats(seats: readonly HallSeat[]): PackedSeat[] {
       expected[name] = comparable;
     }
     expected['number'] = seat.number + 1;
+    expected['hasZeroPrice'] = undefined;
     return packed;
   });
 }
 
 function unpackSeats(eventId: string, seats: readonly PackedSeat[]): HallSeat[] {
-  const current = { seatId: '', ...(seats[0] as Required<PackedSeat>) };
+  const current = { seatId: '', ...(seats[0] as FullSeat) };
   return seats.map((changes) => {
     current.number += 1;
+    delete current.hasZeroPrice;
     const { section, row, number, seatLabel } = Object.assign(current, changes);
     return { ...current, seatId: `${eventId}:${section}-${row}-${number}`, seatLabel: seatLabel ?? String(number) };
   });

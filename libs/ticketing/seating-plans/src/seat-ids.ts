@@ -47,6 +47,7 @@ export function assignSeatIds(
         flags: seat.flags,
         blocked: seat.blocked,
         standing: seat.standing,
+        ...(seat.hasZeroPrice && { hasZeroPrice: true }),
       }),
     );
   });

@@ -89,12 +89,15 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
   const [isSending, setSending] = useState(false);
   // A request without an outcome keeps its key, so that sending it again issues nothing twice.
   const key = useRef(newKey());
-  const priceOf = ({ price }: OfferedSeat): number => (kind === 'guest' ? 0 : price);
-  const total = { amount: chosen.reduce((sum, seat) => sum + priceOf(seat), 0), currency };
+  const priceOf = ({ price }: OfferedSeat): number | null => (kind === 'guest' ? 0 : price);
+  const total = { amount: chosen.reduce((sum, seat) => sum + (priceOf(seat) ?? 0), 0), currency };
+  const lacksPrice = chosen.some((seat) => priceOf(seat) === null);
+  const isReady = chosen.length > 0 && !lacksPrice;
+  const money = (amount: number | null): string => (amount === null ? 'no price' : formatMoney({ amount, currency }));
 
   const submit = async (event: Event) => {
     event.preventDefault();
-    if (isSending || chosen.length === 0) return;
+    if (isSending || !isReady) return;
     const contact = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement));
     const seats = chosen.map(({ seatId }) => seatId);
     const body: IssueRequest = { ...contact, kind, seats, expectedTotal: total, key: key.current };
@@ -118,7 +121,7 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
         {chosen.map((seat) => (
           <li key={seat.seatId}>
             <span>{seat.place}</span>
-            {formatMoney({ amount: priceOf(seat), currency })}
+            {money(priceOf(seat))}
             <button
               type="button"
               class="button plain small"
@@ -131,6 +134,11 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
         ))}
       </ul>
       {chosen.length === 0 && <p class="quiet">Choose up to {maxSeats} seats.</p>}
+      {lacksPrice && (
+        <p role="alert" class="bad">
+          A seat without a price cannot be sold. Choose “{KINDS.guest}”, or give it a price in the event file.
+        </p>
+      )}
       {chosen.length === maxSeats && <p role="status">An order can have no more than {maxSeats} seats.</p>}
       <label>
         Name (optional)
@@ -141,10 +149,10 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
         <input class="field" name="email" inputMode="email" autocomplete="off" />
       </label>
       <FailureMessage failure={failure} />
-      <button type="submit" class="button main large" disabled={chosen.length === 0} aria-disabled={isSending}>
+      <button type="submit" class="button main large" disabled={!isReady} aria-disabled={isSending}>
         {kind === 'guest'
           ? `Issue ${countOf(chosen.length, 'guest ticket')}`
-          : `Issue ${countOf(chosen.length, 'ticket')} for ${formatMoney(total)}`}
+          : `Issue ${countOf(chosen.length, 'ticket')}${lacksPrice ? '' : ` for ${formatMoney(total)}`}`}
       </button>
     </form>
   );

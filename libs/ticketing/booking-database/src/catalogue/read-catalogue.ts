@@ -179,6 +179,7 @@ const seatColumns = [
   'row_name',
   'number',
   'price',
+  'has_zero_price',
   'row_label',
   'seat_label',
   'category',
@@ -205,6 +206,7 @@ function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>, sect
     flags: row.flags.length === 0 ? NO_FLAGS : row.flags,
     blocked: row.status !== 'ON_SALE',
     standing: section.standing ?? false,
+    ...(row.has_zero_price && row.status === 'BLOCKED' && row.price === 0 && { hasZeroPrice: true }),
   };
 }
 

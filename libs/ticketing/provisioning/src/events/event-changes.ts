@@ -1,6 +1,13 @@
 /** Compares an event file with the stored event. The texts are for the person who applies the file. */
 import { formatPrice } from '@seatlog/booking';
-import { describeSeat, type EventDetails, formatVenueTime, type Hall, type HallSeat } from '@seatlog/seating-plans';
+import {
+  describeSeat,
+  type EventDetails,
+  formatVenueTime,
+  type Hall,
+  type HallSeat,
+  listPriceOf,
+} from '@seatlog/seating-plans';
 import { type EventDefinition, labelOf } from '@seatlog/seating-plans/definitions';
 
 export interface Sales {
@@ -41,9 +48,8 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
   const withNewFlags = changed((a, b) => a.flags.join() !== b.flags.join());
   const moved = changed((a, b) => a.position?.x !== b.position?.x || a.position?.y !== b.position?.y);
   const repriced = Map.groupBy(
-    changed((a, b) => a.price !== b.price),
-    ({ seatId, price }) =>
-      `change the price from ${formatPrice(old.get(seatId)?.price ?? 0, from.currency)} to ${formatPrice(price, to.currency)} for`,
+    changed((a, b) => listPriceOf(a) !== listPriceOf(b)),
+    (seat) => `change the price from ${priceOf(old.get(seat.seatId) ?? seat, from)} to ${priceOf(seat, to)} for`,
   );
   const seatChanges = [
     ...listSeats('add', added),
@@ -81,6 +87,11 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
     refusals,
     affectsSeats: seatChanges.length > 0 || from.currency !== to.currency || from.test !== to.test,
   };
+}
+
+function priceOf(seat: HallSeat, { currency }: EventDetails): string {
+  const price = listPriceOf(seat);
+  return price === null ? 'none' : formatPrice(price, currency);
 }
 
 /** Describes a new event. */

@@ -62,7 +62,7 @@ export async function writeSeats(
   const { removed, kept = [] } = Object.groupBy(writes, ({ ordinal }) => (ordinal === null ? 'removed' : 'kept'));
   if (removed !== undefined)
     await sql`UPDATE seats SET status = 'REMOVED' WHERE id = ANY(${idsOf(removed)}::text[])`.execute(transaction);
-  const changing = ['price', 'currency', 'category', 'x', 'y', 'flags', 'ordinal', 'status'];
+  const changing = ['price', 'has_zero_price', 'currency', 'category', 'x', 'y', 'flags', 'ordinal', 'status'];
   const fixed = ['id', 'event_id', 'section', 'row_name', 'number', 'row_label', 'seat_label'];
   const list = (columns: readonly string[]) => sql.join(columns.map((column) => sql.ref(column)));
   const of = (table: string) => list(changing.map((column) => `${table}.${column}`));
@@ -76,6 +76,7 @@ export async function writeSeats(
       row_label: seat.rowLabel === seat.row ? null : seat.rowLabel,
       seat_label: seat.seatLabel === String(seat.number) ? null : seat.seatLabel,
       price: seat.price,
+      has_zero_price: seat.hasZeroPrice === true,
       currency: details.currency,
       category: seat.category === seat.sectionLabel ? null : seat.category,
       ...seat.position,
