@@ -18,6 +18,9 @@ interface Context {
 }
 
 const STAGE = /^(the)?(main)?(stage|screen|buhne|leinwand|scene|escenario|palco(scenico)?|podium|scena)$/;
+const NO_PRICE_HINT =
+  'if it is not for sale, write "blocked" in the column "flags", or name it under blocked in the event file; ' +
+  'otherwise give it a price, which is 0 for a free seat';
 const FLAG_SETTINGS = {
   wheelchair: 'wheelchair',
   companion: 'companion',
@@ -48,6 +51,7 @@ export function buildHall(plan: DraftPlan, context: Context): Hall {
   const select = selectorOf(index, context);
   markSeats(select, context);
   setPrices(index, select, context);
+  reportMissingPrices(index, plan, context);
   const sections = listSections(index, plan.areas, context);
   const seats = [...index.seats.map(toLabelledSeat), ...standingSeats(context)];
   if (settings.stage !== undefined && !plan.seats.some(({ position }) => position !== null)) {
@@ -131,18 +135,37 @@ function markSeats(select: Select, context: Context): void {
 }
 
 /** The price of the smallest selection wins, so that the order of the lines does not matter. */
-function setPrices(index: SeatIndex, select: Select, context: Context): void {
-  const { settings, source, problems } = context;
+function setPrices(index: SeatIndex, select: Select, { settings, source, problems }: Context): void {
   const standing = new Set(settings.standing?.map(({ name }) => name));
   const entries = Object.entries(settings.prices ?? {}).flatMap(([selector, text]) => {
     if (standing.has(selector) && !index.categories.has(selector)) return [];
     const at = ['prices', selector];
     const price = problems.attempt({ source, at }, 'price', () => parsePrice(text, settings.currency)) ?? 0;
-    return [{ price, seats: select(selector, at) }];
+    const seats = select(selector, at);
+    // A price that was typed for an earlier version of the list would otherwise hide the corrected one.
+    const listed = seats.find((seat) => seat.source !== source && seat.price !== null && seat.price !== price);
+    if (listed !== undefined) {
+      const [own, other] = [price, listed.price ?? 0].map((amount) =>
+        formatMoney({ amount, currency: settings.currency }),
+      );
+      const replaced = `${other} (${listed.source.file}, line ${lineOf(listed)})`;
+      problems.warn(
+        { source, at },
+        `${own} for ${quoted(selector)} replaces ${replaced}; remove it here to use the list's price`,
+      );
+    }
+    return [{ price, seats }];
   });
   for (const { price, seats } of entries.sort((a, b) => b.seats.length - a.seats.length)) {
     for (const seat of seats) seat.price = price;
   }
+}
+
+function reportMissingPrices(
+  index: SeatIndex,
+  { priceHint }: DraftPlan,
+  { settings, source, problems }: Context,
+): void {
   for (const [category, seats] of index.categories) {
     const first = seats.find(({ price, blocked }) => price === null && !blocked);
     if (first === undefined || reportPriceGaps(seats, problems)) continue;
@@ -151,7 +174,7 @@ function setPrices(index: SeatIndex, select: Select, context: Context): void {
     const withoutPrices = isInline ? first : { source, at: ['plan'] };
     problems.add(
       settings.prices === undefined ? withoutPrices : { source, at: ['prices', category] },
-      `the category ${quoted(category)}${where} has no price; add it to prices or to blocked`,
+      `the category ${quoted(category)}${where} has no price; add it to prices or to blocked${priceHint ? `; ${priceHint}` : ''}`,
     );
   }
 }
@@ -160,7 +183,7 @@ function setPrices(index: SeatIndex, select: Select, context: Context): void {
 export function reportPriceGaps(category: readonly DraftSeat[], problems: Problems): boolean {
   if (category.every(({ price }) => price === null)) return false;
   const gaps = category.filter(({ price, blocked, at }) => price === null && !blocked && typeof at === 'number');
-  for (const seat of gaps) problems.add(seat, 'the seat has no price; write 0 for a free seat');
+  for (const seat of gaps) problems.add(seat, `the seat has no price; ${NO_PRICE_HINT}`);
   return gaps.length > 0;
 }
 
@@ -209,7 +232,7 @@ function listSections(
 }
 
 function toLabelledSeat({ source: _source, at: _at, price, ...seat }: DraftSeat): LabelledSeat {
-  return { ...seat, price: price ?? 0, standing: false };
+  return { ...seat, price: price ?? 0, standing: false, ...(seat.blocked && price === 0 && { hasZeroPrice: true }) };
 }
 
 function standingSeats({ settings, source, problems }: Context): LabelledSeat[] {

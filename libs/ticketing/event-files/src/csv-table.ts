@@ -13,6 +13,7 @@ export interface CsvTable {
 
 const DELIMITERS = [',', ';', '\t', '|'];
 const MAX_HEADER_LINE = 50;
+const END_OF_FILE = new RegExp(`${String.fromCharCode(0x1a)}\\n?$`);
 /** The apostrophe that keeps a spreadsheet from reading a signed number as a formula. */
 const NUMBER_GUARD = /^'(?=[+-][\d.,]+$)/;
 
@@ -34,14 +35,20 @@ export function readCsvTable(
     DELIMITERS.map((delimiter) => {
       const cells = line.split(delimiter, MAX_COLUMNS);
       const filled = cells.filter((cell) => /[\p{L}\p{N}]/u.test(cell)).length;
-      return { index, delimiter, filled, width: cells.length, rank: rankHeader(cells) };
+      const fit = Math.min(cells.length, (lines[index + 1] ?? '').split(delimiter, MAX_COLUMNS).length);
+      return { index, delimiter, filled, fit, width: cells.length, rank: rankHeader(cells) };
     }),
   );
   // Without a known heading, a line with many cells is more likely the header than a title is.
   const [best] = candidates
     .filter(({ filled }) => filled > 0)
     .sort(
-      (a, b) => b.rank - a.rank || (a.rank === 0 ? b.filled - a.filled : 0) || a.index - b.index || b.width - a.width,
+      (a, b) =>
+        b.rank - a.rank ||
+        (a.rank === 0 ? b.filled - a.filled : 0) ||
+        a.index - b.index ||
+        b.fit - a.fit ||
+        b.width - a.width,
     );
   if (best === undefined) return null;
   const { index, delimiter } = best;
@@ -53,6 +60,8 @@ export function readCsvTable(
   }
   const body = text
     .slice(titles.reduce((length, title) => length + title.length + 1, 0))
+    // `copy /a` of Windows ends a file with Ctrl-Z.
+    .replace(END_OF_FILE, '')
     // A spreadsheet can save a million rows of empty cells.
     .replaceAll(new RegExp(`^[ ${delimiter}]+$`, 'gm'), '');
   refuseLargeTable(body, delimiter, maxRows, (line, problem) => problems.fatal({ source, at: index + line }, problem));
@@ -68,8 +77,10 @@ export function readCsvTable(
   if (header !== undefined && header.cells.length > MAX_COLUMNS)
     throw problems.fatal({ source, at: header.line }, `the header has more columns than the limit of ${MAX_COLUMNS}`);
   // Exports that were joined repeat their header.
-  const names = header?.cells.join();
-  return header === undefined ? null : { delimiter, header, rows: rows.filter(({ cells }) => cells.join() !== names) };
+  const names = header?.cells.join().toLowerCase();
+  return header === undefined
+    ? null
+    : { delimiter, header, rows: rows.filter(({ cells }) => cells.join().toLowerCase() !== names) };
 }
 
 /** Counts before the text is split, because cells need many times the memory of their text. */

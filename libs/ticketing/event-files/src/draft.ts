@@ -18,4 +18,6 @@ export interface DraftPlan {
   readonly seats: readonly DraftSeat[];
   readonly categories: readonly HallCategory[];
   readonly areas: readonly HallArea[];
+  /** Names an unused column that may have the prices. */
+  readonly priceHint?: string | undefined;
 }

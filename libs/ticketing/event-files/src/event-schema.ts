@@ -6,7 +6,7 @@ import { parseLabel } from './labels.ts';
 import { MAX_LABEL_LENGTH, MAX_PARTS, MAX_SEATS_PER_EVENT, MAX_TEXT_LENGTH } from './limits.ts';
 import { parseCoordinate, parseCurrency } from './numbers.ts';
 import { parseDescription, parseEmail, parseLink } from './organiser-texts.ts';
-import { columnNames } from './seat-list.ts';
+import { columnNames } from './seat-columns.ts';
 import { parseTimeZone } from './times.ts';
 
 export const EVENT_FILE_VERSION = 1;

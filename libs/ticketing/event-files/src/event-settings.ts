@@ -65,6 +65,12 @@ export function readEventSettings(
   const source: Source = { file, lineOf };
   const [error] = document.errors;
   if (error !== undefined) {
+    const fence = /^(```|~~~)/m.exec(plain);
+    if (fence !== null)
+      throw problems.fatal(
+        { source, at: lineAt(fence.index) },
+        `${fence[0]} is Markdown; remove the lines that begin with it`,
+      );
     const message = SYNTAX_PROBLEMS[error.code] ?? `${error.message}; ${SYNTAX_HINT}`;
     throw problems.fatal({ source, at: lineAt(error.pos[0]) }, message);
   }

@@ -1,3 +1,5 @@
+import { listPriceOf } from '@seatlog/seating-plans';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { describe, expect, it } from 'vitest';
 import { exportEvent } from './export-event.ts';
 import { HEAD, parseTexts, problemsOf } from './testing/parse-texts.ts';
@@ -13,6 +15,14 @@ describe('an exported event', () => {
     const files = exported(HEAD + HALL + times);
     const { details } = parseTexts(files['gala.yaml']!.replace('startsAt: 2999-03', 'startsAt: 2999-06'), files);
     expect([details.saleEndsAt, details.refundableUntil]).toEqual([new Date(end), new Date(end)]);
+  });
+
+  it('tells blocked seats without a price from free ones, also in a packed hall', () => {
+    const yaml = `${HEAD}sections: [{ name: Pit, rows: 1, seats: 5 }]\nblocked: [Pit/1/1-4]\nprices: { "Pit/1/1, 2, 4, 5": 0 }`;
+    const files = exported(yaml);
+    const { hall } = parseTexts(files['gala.yaml']!, files);
+    expect(hall.seats.map(listPriceOf)).toEqual([0, 0, null, 0, 0]);
+    expect(PackedHall.of('gala', hall).unpack()).toEqual(hall);
   });
 
   it('does not give away a blocked seat that never had a price', () => {

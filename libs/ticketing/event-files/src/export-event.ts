@@ -3,8 +3,8 @@ import type { EventDefinition } from '@seatlog/seating-plans/definitions';
 import { Scalar, stringify } from 'yaml';
 import { EVENT_FILE_VERSION } from './event-schema.ts';
 import { writePretixDrawing } from './pretix-plan.ts';
-import { writeSeatList } from './seat-list.ts';
 import { writeVenueTime } from './times.ts';
+import { writeSeatList } from './write-seat-list.ts';
 
 /** Returns the content of each file by its name. Applying these files changes nothing. */
 export function exportEvent({ details, hall }: EventDefinition): Map<string, string | Uint8Array> {

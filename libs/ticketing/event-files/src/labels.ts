@@ -5,11 +5,15 @@ import { MAX_LABEL_LENGTH, MAX_RAW_LENGTH, MAX_SEATS_PER_EVENT } from './limits.
 const RANGE = /^(\d{1,6}|[A-Z]{1,3}) ?(?:-|–|\.\.) ?(\d{1,6}|[A-Z]{1,3})$/;
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
-const FLAG_NAMES: readonly (readonly [RegExp, SeatFlag | 'blocked'])[] = [
+/** `seat` only says that its line is one, although it looks like totals or a note. */
+type ListedFlag = SeatFlag | 'blocked' | 'seat';
+
+const FLAG_NAMES: readonly (readonly [RegExp, ListedFlag])[] = [
   [/^(wheelchair(space|seat)?|accessible|rollstuhl(platz)?)$/, 'wheelchair'],
   [/^(companion(seat)?|carer|begleit(ung|person|platz))$/, 'companion'],
   [/^((restricted|obstructed|limited)(view)?|sichteinschrankung)$/, 'restricted-view'],
   [/^(blocked|gesperrt)$/, 'blocked'],
+  [/^seat$/, 'seat'],
 ];
 
 /** Returns text in one spelling, because macOS decomposes accents and spreadsheets keep stray spaces. */
@@ -39,6 +43,14 @@ export function foldName(name: string): string {
     .normalize('NFKD')
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}]/gu, '');
+}
+
+/** Rows 1, A and AA belong to three series. Any other label, such as `Front`, is a series of its own. */
+export function kindOfRow(label: string): string {
+  if (/^\d+$/.test(label)) return 'number';
+  return /^([A-Z]{1,2}|[a-z]{1,2})$/.test(label)
+    ? label.replaceAll(/[A-Z]/g, 'A').replaceAll(/[a-z]/g, 'a')
+    : `:${label}`;
 }
 
 /** Labels that are counted, such as `1-4` or `H-A`. */
@@ -126,7 +138,7 @@ function toLetters(value: number): string {
 }
 
 /** Parses a cell such as `wheelchair, restricted view`. */
-export function parseFlags(text: string): (SeatFlag | 'blocked')[] {
+export function parseFlags(text: string): ListedFlag[] {
   if (text.length > MAX_RAW_LENGTH) throw tooLong(text, MAX_RAW_LENGTH);
   const flagOf = (word: string) => FLAG_NAMES.find(([pattern]) => pattern.test(foldName(word)))?.[1];
   return text

@@ -16,6 +16,8 @@ import { parseVenueTime } from './times.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
+/** The first bytes of `.xlsx`, `.ods` and `.numbers`, which are ZIP archives, and of `.xls`. */
+const WORKBOOK = /^(504b0304|d0cf11e0)$/;
 
 export interface InputFile {
   /** As messages show it. */
@@ -61,6 +63,10 @@ export function parseEvent(file: InputFile, open: OpenFile): ParsedEvent {
 /** Decodes a file, and gives the errors of the shared readers the form of the others. */
 export function inFile<Value>({ name, bytes }: InputFile, maxBytes: number, read: (text: string) => Value): Value {
   try {
+    if (WORKBOOK.test(Buffer.from(bytes.subarray(0, 4)).toString('hex'))) {
+      const hint = 'open it in a spreadsheet, and save the seats as a CSV file, which Excel calls "CSV UTF-8"';
+      throw new FileContentError('FILE_NOT_TEXT', { source: name }, { predicate: 'is a workbook or an archive' }, hint);
+    }
     if (bytes.length <= maxBytes && countLines(bytes) <= MAX_LINES) return read(decodeText(bytes, name));
     const predicate = `is larger than the limit of ${bytes.length > maxBytes ? formatSize(maxBytes) : `${MAX_LINES} lines`}`;
     throw new FileContentError('FILE_TOO_LARGE', { source: name }, { predicate }, 'use a smaller file');
@@ -157,8 +163,8 @@ function readPlan(settings: EventSettings, source: Source, problems: Problems, o
       refuse('drawing', 'needs a CSV file as the plan');
       return pretix(text, name);
     }
-    const seats = readSeatList(text, name, { currency: settings.currency, columns: settings.columns ?? {} }, problems);
-    return { ...(read('drawing', pretix) ?? empty), seats };
+    const list = readSeatList(text, name, { currency: settings.currency, columns: settings.columns ?? {} }, problems);
+    return { ...(read('drawing', pretix) ?? empty), ...list };
   });
   return plan ?? empty;
 }

@@ -67,12 +67,17 @@ export function isPretixPlan(text: string, file: string): boolean {
   return /\.json$/i.test(file) || /^\s*\{/.test(text);
 }
 
+/** Text that was copied from a web page is indented with no-break spaces. Labels treat all spaces alike. */
+function withPlainSpaces(json: string): string {
+  return json.replaceAll('\u00a0', ' ');
+}
+
 /** Seats are identified by zone, row and number, because `seat_guid` is not unique in real plans. */
 export function readPretixPlan(json: string, file: string, problems: Problems): DraftPlan {
   const source = jsonSource(json, file);
   const limit = exceededLimit(json);
   if (limit !== null) throw problems.fatal({ source, at: 1 }, `the plan ${limit}`);
-  const document = parseJson(json, file);
+  const document = parseJson(withPlainSpaces(json), file);
   if (typeof document !== 'object' || document === null || !('zones' in document)) {
     throw problems.fatal({ source, at: 1 }, 'this is not a pretix seating plan, because it has no "zones"');
   }

@@ -40,10 +40,18 @@ export class EventFileError extends InputError {
   }
 }
 
+/** A value that does not fit the event's currency. Only the first is reported, because one mistake causes them all. */
+export class WrongCurrencyError extends InputError {
+  constructor(text: string, problem: string, hint: string) {
+    super('INVALID_VALUE', `${quoted(text)} ${problem}`, hint);
+  }
+}
+
 /** Collects problems, so that people can correct all of them at once. */
 export class Problems {
   readonly warnings: FileProblem[] = [];
   readonly #errors: FileProblem[] = [];
+  readonly #currencyHints = new Set<string>();
 
   add(place: Place, message: string): void {
     this.#errors.push(problemAt(place, message));
@@ -65,6 +73,10 @@ export class Problems {
       return read();
     } catch (error) {
       if (!(error instanceof InputError) || error instanceof EventFileError) throw error;
+      if (error instanceof WrongCurrencyError) {
+        if (this.#currencyHints.has(error.hint)) return undefined;
+        this.#currencyHints.add(error.hint);
+      }
       this.add(place, `${name}: ${error.message}`);
       return undefined;
     }

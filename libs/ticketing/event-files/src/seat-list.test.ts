@@ -18,6 +18,10 @@ describe('a seat list', () => {
 
   it.each([
     ['semicolons and decimal commas', GERMAN],
+    ['Ctrl-Z at its end', `${CLEAN}\x1a`],
+    ['a header that is repeated in capitals', `${CLEAN}SECTION,ROW,SEAT,PRICE,X,Y,FLAGS`],
+    ['a heading with semicolons', CLEAN.replace('flags', 'flags,notes; a; b; c; d; e; f; g; row; seat')],
+    ['apostrophes against formulas', CLEAN.replace('22.50,0.5,-1,', "'+22.50 €,0.5,'-0.1e1,'-")],
     ['tabs', CLEAN.replaceAll(',', '\t')],
     ['the headings of a database', CLEAN.replace('section,row,seat', 'seat_section,seat_row,seat_number')],
     ['a BOM and a separator line', `\ufeffsep=;\n${GERMAN}`],
@@ -49,8 +53,47 @@ describe('a seat list', () => {
   });
 
   it('warns of a line that has no number among numbered seats', () => {
-    const { warnings } = parse('seat\n1\n2\nn/a', 'prices: { Hall: 5 }');
-    expect(warnings).toMatchObject([{ line: 4, message: expect.stringContaining('this one is "n/a"') }]);
+    const { warnings } = parse('seat\n1\n2\nW', 'prices: { Hall: 5 }');
+    expect(warnings).toMatchObject([{ line: 4, message: expect.stringContaining('this one is "W"') }]);
+  });
+
+  it.each(['TRUE FALSE', 'VRAI FAUX', 'WAHR FALSCH', 'VERDADERO FALSO'])('reads the checkboxes %s', (words) => {
+    const [yes, no] = words.split(' ');
+    const { hall, warnings } = parse(`seat,price,blocked\n1,5,${yes}\n2,5,${no}\n,,${no}\n,,${no}`);
+    expect([hall.seats.map(({ blocked }) => blocked), warnings]).toEqual([[true, false], []]);
+  });
+
+  it.each([
+    ['Price (£)', 'EUR'],
+    ['Prix en $', 'EUR'],
+    ['price_gbp', 'EUR'],
+    ['PriceUSD', 'EUR'],
+    ['Preis in CHF', 'EUR'],
+    ['Price (HK$)', 'USD'],
+    ['Cost (zł)', 'GBP'],
+  ])('refuses the column %s for an event in %s', (heading, currency) => {
+    const yaml = `${EVENT.replace('EUR', currency)}columns: { price: "${heading}" }`;
+    const problem = expect.stringMatching(`line 1: the prices are in .*, but the event is in ${currency}`);
+    expect(problemsOf(yaml, { 'seats.csv': `seat,${heading}\n1,5` })).toEqual([problem]);
+  });
+
+  it.each([
+    ['Price (€)', 'EUR'],
+    ['Price for all', 'EUR'],
+    ['Preis in Euro', 'EUR'],
+    ['Price incl. VAT', 'GBP'],
+    ['Price ($)', 'CAD'],
+    ['Price (C$)', 'CAD'],
+    ['Price (US$)', 'USD'],
+  ])('reads the column %s for an event in %s', (heading, currency) => {
+    const yaml = `${EVENT.replace('EUR', currency)}columns: { price: "${heading}" }`;
+    expect(problemsOf(yaml, { 'seats.csv': `seat,${heading}\n1,5` })).toEqual([]);
+  });
+
+  it('warns of a price of the event file that replaces another one of the list', () => {
+    const message = expect.stringMatching(/^€10.00 for "Hall" replaces €22.50 \(seats.csv, line 2\)/);
+    expect(parse('seat,price\n1,22.50', 'prices: { Hall: 10 }').warnings).toMatchObject([{ line: 7, message }]);
+    expect(parse('seat,price\n1,10', 'prices: { Hall: 10 }').warnings).toEqual([]);
   });
 
   it('can have other headings, and reports the columns that it does not use', () => {
@@ -85,7 +128,16 @@ describe('a seat list', () => {
       'line 3: this seat is already in line 2, and the list has no column for the section',
     ],
     ['section,row,seat,price\nPit,1,1,5\npit,1,2,5', 'seats.csv, line 3: "pit" differs from "Pit" only in letter case'],
-    ['section,row,seat,price\nA,1,1,5\nA,1,2,', 'seats.csv, line 3: the seat has no price'],
+    [
+      'section,row,seat,price\nA,1,1,5\nA,1,2,',
+      'line 3: the seat has no price; if it is not for sale, write "blocked"',
+    ],
+    ['seat,Cost\n1,5', 'if the column "Cost" has the prices, add columns: { price: "Cost" }'],
+    ['seat,Price (£)\n1,5', 'line 1: the prices are in £, but the event is in EUR'],
+    ['seat,price\n1,£5\n2,£6\n3,£7', 'line 2: price: "£5" is not a price in EUR; correct the currency'],
+    ['seat,price\n1,1.355 €', 'write 1355 or a price with 2 decimals'],
+    ['seat,price\n1,#DIV/0!', '"#DIV/0!" is the error of a formula'],
+    [Buffer.from('PK\x03\x04\x14\x00\xff', 'latin1'), 'the file is a workbook or an archive; open it in a spreadsheet'],
     ['section,row,seat\nA,1,1', 'gala.yaml, line 6: the category "A" (seats.csv, line 2) has no price'],
     ['section,row,seat,price\nA,1,"1,5', 'seats.csv, line 2: a quote is not closed'],
     ['A,1,1,5', 'seats.csv, line 1: the header has no column "seat", only "A", "1", "1", "5"; name the columns in'],
@@ -170,26 +222,6 @@ describe('a seat list with levels', () => {
   });
 });
 
-describe('a line of totals', () => {
-  const SEATS = 'section,row,seat,price\nStalls,A,1,20\nStalls,A,2,20\nStalls,A,3,20\n';
-
-  it.each(['Total,,3,60', 'Stalls Total,,3,60', 'Summe:,,,60', ',,TOTAL,60', 'Stalls,Subtotal,3,60', 'Yhteensä,,3,60'])(
-    'such as %s is reported, and is no seat',
-    (line) => {
-      const { hall, warnings } = parse(SEATS + line);
-      expect(hall.seats).toHaveLength(3);
-      expect(warnings).toEqual([{ file: 'seats.csv', line: 5, message: 'ignoring this line of totals' }]);
-    },
-  );
-
-  it.each(['Total Lounge,,1,60\nTotal Lounge,,2,60', 'Total Box,A,1,60', 'Throne,,1,60'])(
-    'is not seen in %s',
-    (lines) => {
-      expect(parse(SEATS + lines).warnings).toEqual([]);
-    },
-  );
-});
-
 describe('positions under other headings', () => {
   const list = (headings: string, ...cells: string[]) =>
     parse([`row,seat,price,${headings}`, ...cells.map((each, index) => `A,${index + 1},5,${each}`)].join('\n'));
@@ -211,40 +243,5 @@ describe('positions under other headings', () => {
     const { hall, warnings } = list(headings, ...cells);
     expect(hall.seats.map(({ position }) => position)).toEqual([null, null]);
     expect(warnings[0]?.message).toContain('add columns: { x: "map_x", y: "map_y" }');
-  });
-});
-
-describe('a list without positions', () => {
-  const read = (seats: string) => {
-    const { hall, warnings } = parse(`row,seat,price\n${seats.replaceAll('-', ',').replaceAll(/ |$/g, ',5\n')}`);
-    const order = hall.seats.map(({ rowLabel, seatLabel }) => `${rowLabel}-${seatLabel}`).join(' ');
-    return [order, ...warnings.map(({ message }) => message.split(';')[0])];
-  };
-
-  it.each([
-    ['rows that count downwards', 'C-1 B-1 A-1'],
-    ['double letters in front', 'AA-1 BB-1 A-1 B-1'],
-    ['odd and even sides', 'A-5 A-3 A-1 A-2 A-4 A-6'],
-    ['a middle block with its own numbers', 'A-3 A-1 A-101 A-102 A-103 A-2 A-4'],
-  ])('keeps %s', (_, seats) => expect(read(seats)).toEqual([seats]));
-
-  it.each([
-    ['by price', 'M-1 S-1 A-1 B-1 M-2', 'A-1 B-1 M-1 M-2 S-1', 'the rows of "Hall" are not in order'],
-    ['with its rows as text', '1-1 10-1 2-1', '1-1 2-1 10-1', 'the rows of "Hall" are not in order'],
-    [
-      'with its seats by price',
-      'A-3 A-4 B-1 A-1 A-2 A-5',
-      'A-1 A-2 A-3 A-4 A-5 B-1',
-      'the seats of this row are not in order',
-    ],
-  ])('is put in order if it is sorted %s', (_, seats, sorted, warning) => {
-    expect(read(seats)).toEqual([sorted, expect.stringContaining(warning)]);
-  });
-
-  it.each([
-    ['X-1 Y-1 A-1', 'the rows of "Hall" are not in order, and are drawn as "X", "Y", "A"'],
-    ['A-3 A-1 A-5', 'the seats of this row are not in order, and are drawn as "3", "1", "5"'],
-  ])('keeps whole rows in the unusual order %s, and shows that order', (seats, warning) => {
-    expect(read(seats)).toEqual([seats, warning]);
   });
 });

@@ -129,7 +129,7 @@ export function checkPlan(file: InputFile): CheckedPlan {
     seats = inFile(file, MAX_PLAN_BYTES, (text) => {
       isSeatList = !isPretixPlan(text, name);
       return isSeatList
-        ? readSeatList(text, name, { currency: null, columns: {} }, problems)
+        ? readSeatList(text, name, { currency: null, columns: {} }, problems).seats
         : readPretixPlan(text, name, problems).seats;
     });
     // A cell with a mistake has its problem already.
