@@ -52,8 +52,7 @@ export class HallCache<Value extends object> {
     const kept = this.#idle.get(hall);
     this.#idle.delete(hall);
     while (this.#idle.calculatedSize > this.#roomBeside(hall)) this.#idle.pop();
-    const used = this.#inUse.get(hall) ?? { value: kept ?? create(), users: 0 };
-    this.#inUse.set(hall, used);
+    const used = this.#inUse.getOrInsertComputed(hall, () => ({ value: kept ?? create(), users: 0 }));
     used.users += 1;
     try {
       return await work(used.value);

@@ -14,9 +14,7 @@ export interface RawResponse {
 const responses = new WeakMap<BookingProblem, RawResponse>();
 
 export function rawResponse(problem: BookingProblem): RawResponse {
-  const response = responses.get(problem) ?? encode(problem);
-  responses.set(problem, response);
-  return response;
+  return responses.getOrInsertComputed(problem, () => encode(problem));
 }
 
 function encode(problem: BookingProblem): RawResponse {

@@ -10,8 +10,7 @@ export class CheckIns {
   readonly #numbers = new WeakMap<Queue, Set<number>>();
 
   add(queue: Queue, number: number): void {
-    const numbers = this.#numbers.get(queue) ?? new Set();
-    this.#numbers.set(queue, numbers);
+    const numbers = this.#numbers.getOrInsertComputed(queue, () => new Set());
     if (numbers.size < MAX_NUMBERS_PER_RECORD) numbers.add(number);
   }
 

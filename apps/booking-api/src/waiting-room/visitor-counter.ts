@@ -85,8 +85,7 @@ export class VisitorCounter {
     // During a long outage, the buyers who repeat their orders would add up to a crowd, and be sent to its queue (F74).
     if (visit.orderId !== undefined && visit.orderId === previous?.orderId) return;
     const window = this.#windows.open(saleStartsAt, visit.at);
-    const ofEvent = window.byEvent.get(eventId) ?? new Set();
-    window.byEvent.set(eventId, ofEvent);
+    const ofEvent = window.byEvent.getOrInsertComputed(eventId, () => new Set());
     if (ofEvent.size < this.threshold) ofEvent.add(visit.sessionId);
     this.#count('/events', window, visit);
   }

@@ -108,8 +108,10 @@ export class WaitingRoomService implements BuyerQueue {
 
   /** Takes places for those who visited this process before the queue opened (L16). Idempotent. */
   placeEarlierVisitors(queue: Queue, eventId: string): Promise<void> {
-    const earlier = this.#earlier.get(queue) ?? { records: this.#earlierRecords(queue, eventId), appended: null };
-    this.#earlier.set(queue, earlier);
+    const earlier = this.#earlier.getOrInsertComputed(queue, () => ({
+      records: this.#earlierRecords(queue, eventId),
+      appended: null,
+    }));
     return (earlier.appended ??= Promise.all(earlier.records.map((record) => this.log.append(record))).then(
       () => {
         earlier.records = [];

@@ -33,8 +33,7 @@ export async function runLogs(context: Context, service: string, { follow, lines
     const current = names();
     const width = Math.max(...current.map(({ length }) => length));
     const entries = current.flatMap((name) => {
-      const tail = tails.get(name) ?? new FileTail(join(folder, `${name}.log`));
-      tails.set(name, tail);
+      const tail = tails.getOrInsertComputed(name, () => new FileTail(join(folder, `${name}.log`)));
       const read = tail.read(isFirst ? MAX_START_BYTES : Infinity);
       // A line of text stays behind the line before it.
       let at = 0;

@@ -97,8 +97,10 @@ export class ProduceService implements BeforeApplicationShutdown {
   }
 
   #acknowledgedOf(summary: PartitionSummary): AcknowledgedRecords {
-    const records = this.#acknowledged.get(keyOf(summary)) ?? new AcknowledgedRecords(summary, summary.leaderEpoch);
-    this.#acknowledged.set(keyOf(summary), records);
+    const records = this.#acknowledged.getOrInsertComputed(
+      keyOf(summary),
+      () => new AcknowledgedRecords(summary, summary.leaderEpoch),
+    );
     this.#compareTimer ??= setTimeout(() => void this.#compare(), COMPARE_MS).unref();
     return records;
   }

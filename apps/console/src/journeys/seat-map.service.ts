@@ -246,8 +246,7 @@ export class SeatMapService implements OnApplicationBootstrap, BeforeApplication
   }
 
   #update(eventId: string, seatId: string, change: SeatChange): void {
-    const hall = this.#halls.get(eventId) ?? new Map<string, SeatChange>();
-    this.#halls.set(eventId, hall);
+    const hall = this.#halls.getOrInsertComputed(eventId, () => new Map<string, SeatChange>());
     if ((hall.get(seatId)?.isSold ?? false) !== change.isSold) hall.set(seatId, change);
   }
 

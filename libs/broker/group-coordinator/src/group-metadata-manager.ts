@@ -45,8 +45,7 @@ export class GroupMetadataManager {
 
   /** Runs an action that may create the group or complete its deletion. */
   updateConsumerGroup(groupId: string, action: (group: ConsumerGroup) => void): void {
-    const group = this.consumerGroups.get(groupId) ?? new ConsumerGroup(groupId);
-    this.consumerGroups.set(groupId, group);
+    const group = this.consumerGroups.getOrInsertComputed(groupId, () => new ConsumerGroup(groupId));
     action(group);
     if (group.replicated !== NO_GROUP) {
       this.groups.delete(groupId);

@@ -102,8 +102,7 @@ export class Buyer {
   /** The requests of a user have the same session. */
   async reserve(purchase: Purchase): Promise<PurchaseResult> {
     const { userId } = purchase;
-    const session = this.#sessions.get(userId) ?? createSession(this.api);
-    this.#sessions.set(userId, session);
+    const session = this.#sessions.getOrInsertComputed(userId, () => createSession(this.api));
     return this.order({ ...purchase, session: await session });
   }
 

@@ -44,9 +44,7 @@ export class Versions {
   }
 
   of(partition: PartitionName): PartitionVersions {
-    const versions = this.partitions.get(partition) ?? new PartitionVersions();
-    this.partitions.set(partition, versions);
-    return versions;
+    return this.partitions.getOrInsertComputed(partition, () => new PartitionVersions());
   }
 
   #addEntry(entry: Operation): void {

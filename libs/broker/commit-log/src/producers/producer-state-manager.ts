@@ -198,11 +198,10 @@ export class ProducerStateManager {
   }
 
   #getOrCreateReplayed(producerId: number): ReplayedProducer {
-    let producer = this.#replayed.get(producerId);
-    if (producer === undefined) {
-      producer = new ReplayedProducer(producerId, this.#committed.get(producerId));
-      this.#replayed.set(producerId, producer);
-    }
+    const producer = this.#replayed.getOrInsertComputed(
+      producerId,
+      () => new ReplayedProducer(producerId, this.#committed.get(producerId)),
+    );
     this.#latestReplayed = producer;
     return producer;
   }

@@ -19,16 +19,8 @@ export class CommittedOffsets {
   }
 
   put(groupId: string, topic: string, partition: number, committed: OffsetAndMetadata): void {
-    let topics = this.#groups.get(groupId);
-    if (topics === undefined) {
-      topics = new Map();
-      this.#groups.set(groupId, topics);
-    }
-    let partitions = topics.get(topic);
-    if (partitions === undefined) {
-      partitions = new Map();
-      topics.set(topic, partitions);
-    }
+    const topics = this.#groups.getOrInsertComputed(groupId, () => new Map());
+    const partitions = topics.getOrInsertComputed(topic, () => new Map());
     partitions.set(partition, committed);
   }
 

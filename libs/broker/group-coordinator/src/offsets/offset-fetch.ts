@@ -65,9 +65,8 @@ function isForTopic(committed: OffsetAndMetadata | undefined, topicId: string): 
 function fetchAll(offsets: CommittedOffsets, groupId: string): readonly FetchedTopic[] {
   const topics = new Map<string, { topicId: string; partitions: FetchedOffset[] }>();
   for (const { topic, partition, committed } of offsets.of(groupId)) {
-    const entry = topics.get(topic) ?? { topicId: committed.topicId, partitions: [] };
+    const entry = topics.getOrInsertComputed(topic, () => ({ topicId: committed.topicId, partitions: [] }));
     entry.partitions.push(toFetchedOffset(partition, committed));
-    topics.set(topic, entry);
   }
   return [...topics].map(([name, { topicId, partitions }]) => ({ name, topicId, partitions }));
 }

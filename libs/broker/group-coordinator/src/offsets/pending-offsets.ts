@@ -9,11 +9,7 @@ export class PendingOffsets {
   readonly #groups = new Map<string, Map<string, PendingOffset>>();
 
   add(groupId: string, keys: readonly OffsetKey[]): void {
-    let pending = this.#groups.get(groupId);
-    if (pending === undefined) {
-      pending = new Map();
-      this.#groups.set(groupId, pending);
-    }
+    const pending = this.#groups.getOrInsertComputed(groupId, () => new Map());
     for (const { topic, partition } of keys) {
       const key = keyOf(topic, partition);
       const existing = pending.get(key);

@@ -29,9 +29,7 @@ export class TransactionalOffsets {
   add(producerId: number, groupId: string, entry: OffsetEntry): void {
     const commit = { ...entry, groupId };
     this.#set(groupId, entry, [...this.#get(groupId, entry), commit]);
-    const commits = this.#byProducer.get(producerId) ?? [];
-    commits.push(commit);
-    this.#byProducer.set(producerId, commits);
+    this.#byProducer.getOrInsert(producerId, []).push(commit);
   }
 
   /** Drops the commits of a partition, because a plain commit or a tombstone follows them in the log. */

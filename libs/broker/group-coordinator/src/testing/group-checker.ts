@@ -39,9 +39,8 @@ export class GroupChecker {
   }
 
   recordAssignment(generationId: number, name: string, partitions: readonly number[]): void {
-    const assignments = this.#assignments.get(generationId) ?? new Map<string, readonly number[]>();
+    const assignments = this.#assignments.getOrInsertComputed(generationId, () => new Map<string, readonly number[]>());
     assignments.set(name, partitions);
-    this.#assignments.set(generationId, assignments);
   }
 
   /**

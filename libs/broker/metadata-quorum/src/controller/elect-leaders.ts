@@ -152,8 +152,7 @@ export function maybeBalancePartitionLeaders(
   const preferred = new Map<number, { total: number; imbalanced: number }>();
   for (const { partition } of partitionsOf(image)) {
     const first = partition.replicas[0] ?? NO_LEADER;
-    const count = preferred.get(first) ?? { total: 0, imbalanced: 0 };
-    preferred.set(first, count);
+    const count = preferred.getOrInsert(first, { total: 0, imbalanced: 0 });
     count.total += 1;
     if (partition.leader !== first) count.imbalanced += 1;
   }

@@ -54,9 +54,7 @@ function checkFactor(usable: readonly BrokerRegistration[], replicationFactor: n
 function interleaveRacks(brokers: readonly BrokerRegistration[]): readonly BrokerRegistration[] {
   const racks = new Map<string, BrokerRegistration[]>();
   for (const broker of [...brokers].sort((a, b) => Number(a.fenced) - Number(b.fenced) || a.id - b.id)) {
-    const rack = racks.get(broker.rack ?? '');
-    if (rack === undefined) racks.set(broker.rack ?? '', [broker]);
-    else rack.push(broker);
+    racks.getOrInsert(broker.rack ?? '', []).push(broker);
   }
   const sorted = [...racks].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, members]) => members);
   const ring: BrokerRegistration[] = [];

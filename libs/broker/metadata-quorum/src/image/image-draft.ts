@@ -212,11 +212,10 @@ class ImageDraft {
 
   #setConfig(record: ConfigRecord): void {
     const key = configKey(record.resourceType, record.resourceName);
-    let configs = this.#copiedConfigs.get(key);
-    if (configs === undefined) {
-      configs = new Map((this.#configs ?? this.#base.configs).get(key));
-      this.#copiedConfigs.set(key, configs);
-    }
+    const configs = this.#copiedConfigs.getOrInsertComputed(
+      key,
+      () => new Map((this.#configs ?? this.#base.configs).get(key)),
+    );
     if (record.value === null) configs.delete(record.name);
     else configs.set(record.name, record.value);
   }
@@ -243,12 +242,9 @@ class ImageDraft {
 
   #partitions(topicId: string, type: string): PartitionImage[] {
     const name = this.#topicName(topicId, type);
-    let partitions = this.#copiedPartitions.get(name);
-    if (partitions === undefined) {
-      partitions = [...((this.#topics ?? this.#base.topics).get(name)?.partitions ?? [])];
-      this.#copiedPartitions.set(name, partitions);
-    }
-    return partitions;
+    return this.#copiedPartitions.getOrInsertComputed(name, () => [
+      ...((this.#topics ?? this.#base.topics).get(name)?.partitions ?? []),
+    ]);
   }
 
   #aclsDraft(): Map<string, AccessControlEntryRecord> {

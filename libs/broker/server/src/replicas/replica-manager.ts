@@ -186,9 +186,8 @@ export class ReplicaManager implements ReplicaService {
   /** Adds a replica. It has no role until its metadata is applied. */
   open(topicId: string, log: PartitionLog, config: TopicConfig): Partition {
     const partition = new Partition(topicId, log, config, this.#partitionContext);
-    const partitions = this.#byTopic.get(partition.topic) ?? [];
+    const partitions = this.#byTopic.getOrInsert(partition.topic, []);
     partitions[partition.index] = partition;
-    this.#byTopic.set(partition.topic, partitions);
     this.#byLog.set(log, partition);
     return partition;
   }

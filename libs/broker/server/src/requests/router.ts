@@ -164,9 +164,7 @@ function apiKeyOf(frame: Uint8Array): number {
 }
 
 function counterOf({ requestsByApi }: BrokerMetrics, key: number): RequestCounter {
-  const counter = requestsByApi.get(key) ?? { count: 0 };
-  requestsByApi.set(key, counter);
-  return counter;
+  return requestsByApi.getOrInsert(key, { count: 0 });
 }
 
 /**

@@ -43,9 +43,7 @@ export class BrokerBatcher<Item, Request, Response> {
   /** The request fails if the broker is unknown, for example -1. */
   add(brokerId: number, item: Item): void {
     if (this.#queued.size === 0) this.#options.turns.defer(() => this.#flush());
-    const items = this.#queued.get(brokerId) ?? [];
-    items.push(item);
-    this.#queued.set(brokerId, items);
+    this.#queued.getOrInsert(brokerId, []).push(item);
   }
 
   close(): void {

@@ -8,8 +8,7 @@ const keysByList = new WeakMap<readonly TopicPartition[], ReadonlySet<string>>()
 
 /** Indexes the list at its first use, because every commit searches the assignment. The list must not change. */
 export function includesPartition(list: readonly TopicPartition[], partition: TopicPartition): boolean {
-  const keys = keysByList.get(list) ?? new Set(list.map(partitionKey));
-  keysByList.set(list, keys);
+  const keys = keysByList.getOrInsertComputed(list, () => new Set(list.map(partitionKey)));
   return keys.has(partitionKey(partition));
 }
 

@@ -58,9 +58,7 @@ export class BlockedSends {
       signal?.removeEventListener('abort', onAbort);
     };
     const queued: QueuedSend = { send, release, callbacks: [] };
-    const queue = this.#queues.get(topic);
-    if (queue === undefined) this.#queues.set(topic, [queued]);
-    else queue.push(queued);
+    this.#queues.getOrInsert(topic, []).push(queued);
   }
 
   /** Resumes the queued sends. `canAppend` returns whether the next record of a topic can be buffered now. */

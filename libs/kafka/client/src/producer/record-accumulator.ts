@@ -78,11 +78,7 @@ export class RecordAccumulator {
   }
 
   route(state: TopicMetadata): TopicRoute {
-    let route = this.#routes.get(state.name);
-    if (route === undefined) {
-      route = new TopicRoute(state, this.#fraction);
-      this.#routes.set(state.name, route);
-    }
+    const route = this.#routes.getOrInsertComputed(state.name, () => new TopicRoute(state, this.#fraction));
     route.state = state;
     return route;
   }

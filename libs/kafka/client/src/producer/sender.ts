@@ -131,9 +131,7 @@ export class Sender {
       if (queue.needsIdentity(this.#currentIdentity)) this.#identity.request();
       if (queue.peek(now, this.#currentIdentity) === null) continue;
       const leader = this.#cluster.metadata.leaderOf(queue.topic, queue.partition);
-      const queues = byLeader.get(leader);
-      if (queues === undefined) byLeader.set(leader, [queue]);
-      else queues.push(queue);
+      byLeader.getOrInsert(leader, []).push(queue);
     }
     for (const [leader, queues] of byLeader) {
       if (leader >= 0) {

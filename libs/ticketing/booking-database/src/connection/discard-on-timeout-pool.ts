@@ -30,8 +30,10 @@ export class DiscardOnTimeoutPool implements PostgresPool {
 
   async connect(): Promise<PostgresPoolClient> {
     const connection = await this.#pool.connect();
-    const client = this.#clients.get(connection) ?? new DiscardOnTimeoutClient(connection, this.#timeoutMs);
-    this.#clients.set(connection, client);
+    const client = this.#clients.getOrInsertComputed(
+      connection,
+      () => new DiscardOnTimeoutClient(connection, this.#timeoutMs),
+    );
     await client.renewPlans();
     return client;
   }

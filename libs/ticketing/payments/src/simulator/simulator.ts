@@ -157,8 +157,7 @@ export class Simulator {
 
   #isWithinLimits(endpoint: Endpoint): boolean {
     const { rateLimit, endpointRateLimit } = this.#settings;
-    const bucket = this.#endpointBuckets.get(endpoint) ?? new TokenBucket();
-    this.#endpointBuckets.set(endpoint, bucket);
+    const bucket = this.#endpointBuckets.getOrInsertComputed(endpoint, () => new TokenBucket());
     const now = performance.now();
     return this.#inFlight < MAX_IN_FLIGHT && bucket.take(endpointRateLimit, now) && this.#bucket.take(rateLimit, now);
   }

@@ -9,8 +9,7 @@ export function pollOrder(versions: Versions, history: History): readonly Anomal
   const found: Anomaly[] = [];
   const byProcess = new Map<string, Map<PartitionName, number>>();
   for (const entry of history) {
-    const positions = byProcess.get(entry.process) ?? new Map<PartitionName, number>();
-    byProcess.set(entry.process, positions);
+    const positions = byProcess.getOrInsertComputed(entry.process, () => new Map<PartitionName, number>());
     if (entry.type === 'repositioning') {
       for (const partition of entry.partitions ?? positions.keys()) positions.delete(partition);
       continue;

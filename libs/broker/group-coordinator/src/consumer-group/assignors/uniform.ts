@@ -70,8 +70,7 @@ function moveOne(source: Share, ascending: readonly Share[]): boolean {
 }
 
 function add(share: Share, topicId: string, index: number): void {
-  const indexes = share.partitions.get(topicId) ?? [];
+  const indexes = share.partitions.getOrInsert(topicId, []);
   indexes.push(index);
-  share.partitions.set(topicId, indexes);
   share.size += 1;
 }

@@ -44,9 +44,7 @@ export const recordRules = {
       // Each denial is counted and logged once per request.
       const decisions = new Map<string, boolean>();
       const mayRead = (topic: string): boolean => {
-        const isAllowed = decisions.get(topic) ?? access.topic('READ', topic);
-        decisions.set(topic, isAllowed);
-        return isAllowed;
+        return decisions.getOrInsertComputed(topic, () => access.topic('READ', topic));
       };
       const authorized: AuthorizedFetch = { ...request, mayRead };
       return { request: authorized };

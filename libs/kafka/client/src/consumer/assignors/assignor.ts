@@ -51,9 +51,7 @@ export function subscribersByTopic<Member extends { readonly topics: Iterable<st
   const subscribers = new Map<string, Member[]>();
   for (const member of members) {
     for (const topic of new Set(member.topics)) {
-      const list = subscribers.get(topic);
-      if (list === undefined) subscribers.set(topic, [member]);
-      else list.push(member);
+      subscribers.getOrInsert(topic, []).push(member);
     }
   }
   return new Map([...subscribers].sort(([a], [b]) => compare(a, b)));

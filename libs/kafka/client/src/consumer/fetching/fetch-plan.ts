@@ -25,9 +25,7 @@ export function planFetches(readers: Iterable<PartitionReader>, metadata: Metada
       hasMissingLeader = true;
       continue;
     }
-    const list = byBroker.get(broker);
-    if (list === undefined) byBroker.set(broker, [reader]);
-    else list.push(reader);
+    byBroker.getOrInsert(broker, []).push(reader);
   }
   return { byBroker, hasMissingLeader, backoffEndsAt };
 }

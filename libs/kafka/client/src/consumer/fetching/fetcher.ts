@@ -189,8 +189,10 @@ export class Fetcher {
 
   /** Adds the readers to an idle channel. The larger one is preferred, so that the other one stays free. */
   #place(broker: number, readers: readonly PartitionReader[]): void {
-    const channels = this.#channelsByBroker.get(broker) ?? [this.#newChannel(0), this.#newChannel(1)];
-    this.#channelsByBroker.set(broker, channels);
+    const channels = this.#channelsByBroker.getOrInsertComputed(broker, () => [
+      this.#newChannel(0),
+      this.#newChannel(1),
+    ]);
     const [first, second] = channels;
     const prefersSecond = second.state === 'idle' && second.readers.size > first.readers.size;
     const channel = first.state !== 'idle' || prefersSecond ? second : first;
