@@ -24,7 +24,7 @@ function printMachine(): void {
 function runBenchmark(name: string, options: readonly string[]): boolean {
   console.log(`\n— ${name}`);
   const file = path.join(import.meta.dirname, `${name}.ts`);
-  const result = spawnSync(process.execPath, ['--disable-warning=ExperimentalWarning', file, ...options], {
+  const result = spawnSync(process.execPath, [file, ...options], {
     stdio: 'inherit',
   });
   if (result.error !== undefined) throw result.error;

@@ -58,7 +58,7 @@ function commandFile(name) {
 /** Runs the command as a child process, forwards signals, and exits with its exit code or signal. */
 function run(file, parameters) {
   const node = process.execPath;
-  const child = spawn(node, ['--disable-warning=ExperimentalWarning', file, ...parameters], {
+  const child = spawn(node, [file, ...parameters], {
     // `seatlog` resolves paths against the directory of its caller, and Vitest runs the tests of that directory.
     cwd: name === 'seatlog' || name === 'vitest' ? process.cwd() : root,
     stdio: 'inherit',

@@ -1,3 +1,3 @@
 #!/bin/sh
 # The command `seatlog` of the tools image, for `kubectl exec`.
-exec node --disable-warning=ExperimentalWarning /app/apps/cli/src/main.ts "$@"
+exec node /app/apps/cli/src/main.ts "$@"

@@ -81,7 +81,6 @@ function runWorker(
       {
         signal,
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        execArgv: ['--disable-warning=ExperimentalWarning'],
       },
     );
     let isDone = false;

@@ -28,7 +28,7 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
   /** `file` is a program that calls `serveObject`. */
   constructor(file: string, nodeOptions: readonly string[] = []) {
     this.#child = fork(file, {
-      execArgv: ['--disable-warning=ExperimentalWarning', ...nodeOptions],
+      execArgv: [...nodeOptions],
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       serialization: 'advanced',
       // Ctrl-C signals the whole process group, but the parent decides what to do.

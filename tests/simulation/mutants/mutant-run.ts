@@ -51,7 +51,7 @@ async function killedByScenario(
 ): Promise<string | null> {
   if (scenario === undefined) return null;
   const worker = path.join(import.meta.dirname, '..', 'scenario-worker.ts');
-  const parameters = ['--disable-warning=ExperimentalWarning', worker, library, scenario];
+  const parameters = [worker, library, scenario];
   // Scenarios of transactions have deadlines in virtual time, so a slow machine cannot kill their mutants.
   const timeout = simulation === 'transactions' ? 0 : SCENARIO_TIMEOUT_MS;
   const [status, stdout, stderr] = await new Promise<[unknown, string, string]>((resolve) => {
