@@ -65,7 +65,7 @@ describe('Add an event', { tags: 'chromium' }, () => {
       await page.getByRole('heading', { name: /would not change/ }).waitFor();
       await editor.fill((await editor.inputValue()).replace(/^name: .*/m, `name: ${name}`));
     };
-    await page.getByRole('link', { name: 'Change the event' }).click();
+    await page.getByRole('link', { name: 'Change', exact: true }).click();
     await rename('Winter Gala');
     await page.getByRole('link', { name: 'Orders' }).click();
     await page.goBack();

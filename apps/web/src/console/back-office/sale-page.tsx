@@ -81,7 +81,7 @@ export function SalePage() {
       </button>
       {cancellation === null && (
         <a class="button small" href={`/sale/new?event=${event.eventId}`}>
-          Change the event
+          Change
         </a>
       )}
       {addEvent}

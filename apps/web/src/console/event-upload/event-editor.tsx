@@ -164,8 +164,9 @@ function Outcome({ previewed: { reply, isCurrent, retry }, onShowLine }: Outcome
     return (
       <>
         <Findings preview={reply.value} onShowLine={onShowLine} />
+        {dryRun !== null && dryRun.outcome !== 'created' && !dryRun.twinId && <Changes dryRun={dryRun} />}
         {plan !== null && <HallPreview plan={plan} />}
-        {dryRun !== null && dryRun.twinId === undefined && <Changes dryRun={dryRun} />}
+        {dryRun?.outcome === 'created' && <Changes dryRun={dryRun} />}
       </>
     );
   }

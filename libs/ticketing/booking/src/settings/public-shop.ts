@@ -1,5 +1,5 @@
 /**
- * What a shop with `PUBLIC_SHOP=true` must fulfil. The services refuse to start if one of their checks fails, and
+ * What a shop with `PUBLIC_SHOP=true` must fulfil. The services refuse to start if a check of their settings fails, and
  * `seatlog doctor` prints all checks.
  */
 

@@ -1,7 +1,7 @@
 /** Twins are two events that sell the same performance, and so the same seats (E27). */
 import { type BookingDatabase, readEvent, readHall } from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { isOverAt, isSamePerformance, type PackedEvent, type Performance } from '@seatlog/seating-plans/definitions';
 
 /**
@@ -33,7 +33,7 @@ export async function withoutTwin(
     const [one, two] = [await readEvent(database, outcome.eventId), await readEvent(database, twinId)];
     // Twins that exist may both have tickets, so they stay editable.
     if (one !== null && two !== null && (await isSamePerformance(ofStored(one), ofStored(two)))) continue;
-    const refusal = `the event ${twinId} sells this performance already: ${performanceName(other.details)}; change or cancel that event, or give this one another start or venue`;
+    const refusal = `the event ${twinId} sells this performance already: ${performanceWithZone(other.details)}; change or cancel that event, or give this one another start or venue`;
     return { ...outcome, outcome: 'refused', refusals: [...outcome.refusals, refusal], twinId };
   }
   return outcome;
