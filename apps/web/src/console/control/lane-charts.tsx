@@ -65,7 +65,7 @@ export function LaneCharts({ lanes, from, to, end, marks = [] }: LaneChartsProps
   const x = (at: number) => Math.round(10 * (LEFT + (at - from) * pixelsPerMs)) / 10;
   const pointed = pointer === null || pointer < LEFT ? null : from + (pointer - LEFT) / pixelsPerMs;
   const axis = { from, to, end, width, x, marks, pointed };
-  const stepMs = 1000 * (TICK_SECONDS.find((seconds) => seconds * 1000 * pixelsPerMs > 80) ?? 300);
+  const stepMs = 1000 * (TICK_SECONDS.find((seconds) => seconds * 1000 * pixelsPerMs > 120) ?? 300);
   const firstTick = Math.ceil(from / stepMs) * stepMs;
   const ticks = Array.from({ length: Math.ceil((to - firstTick) / stepMs) }, (_, index) => firstTick + index * stepMs);
   let badge = -Infinity;
@@ -81,7 +81,7 @@ export function LaneCharts({ lanes, from, to, end, marks = [] }: LaneChartsProps
       ))}
       <svg width="100%" height="40" aria-hidden="true">
         {ticks
-          .filter((at) => x(at) < width - 28)
+          .filter((at) => x(at) < width - 52)
           .map((at) => (
             <text key={at} x={x(at)} y="36" text-anchor="middle">
               {formatTime(at)}

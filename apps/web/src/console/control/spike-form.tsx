@@ -1,5 +1,5 @@
 import type { ControlRoom } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceWithZone } from '@seatlog/seating-plans';
 import { useState } from 'preact/hooks';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
@@ -94,7 +94,7 @@ export function SpikeForm({ room, event: { eventId, name, startsAt, timeZone } }
       <Outcome spike={room.spike} />
       {isResetting && (
         <Dialog
-          title={`Reset ${startsAt === undefined ? name : performanceName({ name, startsAt, timeZone })}?`}
+          title={`Reset ${startsAt === undefined ? name : performanceWithZone({ name, startsAt, timeZone })}?`}
           onClose={() => setResetting(false)}
         >
           <p>
