@@ -95,7 +95,8 @@ export class Tickets {
     for (const { orderId, at, isConfirmed, isLost } of decided) {
       const { acceptedAt = at, orderedAt = acceptedAt } = this.#undecided.get(orderId) ?? {};
       this.#undecided.delete(orderId);
-      for (let second = endOfSecond(acceptedAt); !isLost && second < at; second += 1000)
+      if (isLost) continue;
+      for (let second = endOfSecond(acceptedAt); second < at; second += 1000)
         this.#formerBacklog.set(second, (this.#formerBacklog.get(second) ?? 0) + 1);
       if (!isConfirmed) continue;
       // A fast worker can store an order before its buyer has the response.
