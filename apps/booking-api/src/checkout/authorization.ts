@@ -1,7 +1,7 @@
 /**
  * Gets the provider's decision on an attempt (P17). While the outcome is unknown, the same request is sent again. Its
  * idempotency key makes the provider return the first result, so the card token pays only once. If that result is a server
- * error, the payment may exist nevertheless, and is searched for instead.
+ * error, the payment may exist nevertheless, and is looked for in the provider's list of recent payments instead.
  */
 import {
   type PaymentGateway,
@@ -19,10 +19,7 @@ const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 4000;
 /** The order's timer starts the repetitions again if it still needs a decision. */
 const MAX_DURATION_MS = 10 * 60_000;
-/**
- * A search usually misses a payment for less than a minute, but for up to an hour during an outage of the provider.
- * After this time, the provider's list of recent payments decides, which is current but costs more requests.
- */
+/** How long a payment may take to appear in the provider's list after a server error. */
 const SEARCH_MS = 90_000;
 /** The list begins this long before the first request, because the provider's clock can differ. */
 const CLOCK_MARGIN_MS = 60_000;
@@ -68,11 +65,13 @@ export async function authorizeUntilDecided(
   let searchEndsAt: number | undefined;
   const ask = async (): Promise<Authorization> => {
     const isLastLook = performance.now() >= (searchEndsAt ?? Infinity);
-    if (earlier?.hadOtherCard === true || searchEndsAt !== undefined) {
-      reference ??= (await gateway.find(isLastLook ? { ...request, since } : request))?.reference;
-    }
-    if (reference === undefined && searchEndsAt !== undefined) {
-      return isLastLook ? { type: 'ended', reason: 'provider_error' } : { type: 'processing' };
+    if (reference === undefined && (earlier?.hadOtherCard === true || searchEndsAt !== undefined)) {
+      const found = await gateway.find(searchEndsAt === undefined ? request : { ...request, since });
+      reference = found?.reference;
+      if (found !== null) return toAuthorization(found);
+      if (searchEndsAt !== undefined) {
+        return isLastLook ? { type: 'ended', reason: 'provider_error' } : { type: 'processing' };
+      }
     }
     if (reference === undefined) {
       const result = await gateway.authorize(request, signal);

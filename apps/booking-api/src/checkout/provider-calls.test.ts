@@ -30,7 +30,8 @@ function providerWith(responses: unknown[], settings: object = { PAYMENT_SIMULAT
   };
   const gateway = {
     authorize: () => respond('authorize'),
-    find: ({ reference }: { reference?: string }) => respond(reference === undefined ? 'search' : `read ${reference}`),
+    find: ({ reference, since }: { reference?: string; since?: number }) =>
+      respond(reference !== undefined ? `read ${reference}` : since === undefined ? 'search' : 'list'),
     cancel: vi.fn().mockResolvedValue({ type: 'cancelled' }),
   };
   const [gate, logger] = [new ProviderGate(), createLogger({ service: 'test', level: 'silent' })];
@@ -47,13 +48,20 @@ it.each<[string, EarlierRequests | null, unknown[], string, object]>([
   ['an outage', null, [down(false)], 'authorize', UNAVAILABLE],
   ['a rate limit after a lost response', null, [LOST, LIMITED, APPROVED], 'authorize, authorize, authorize', APPROVED],
   ['an outage after a lost response', null, [LOST, down(false), DECLINED], 'authorize, authorize, authorize', DECLINED],
-  ['a stored error', null, [STORED, null, found('authorized')], 'authorize, search, search, read pi', APPROVED],
+  ['a stored error', null, [STORED, null, found('authorized')], 'authorize, list, list', APPROVED],
+  [
+    'a stored error and a slow bank',
+    null,
+    [STORED, found('processing'), found('authorized')],
+    'authorize, list, read pi',
+    APPROVED,
+  ],
   ['a refusal', null, [LOST, down(true)], 'authorize, authorize', { ...UNAVAILABLE, isCardUnused: false }],
   ['a slow bank', null, [new StillProcessingError('', 'pi'), found('authorized')], 'authorize, read pi', APPROVED],
   ['a retry', SAME_CARD, [APPROVED, found('captured')], 'authorize, read pi', APPROVED],
   ['a declined retry', SAME_CARD, [LIMITED, DECLINED], 'authorize, authorize', DECLINED],
   ['a cancellation', SAME_CARD, [APPROVED, found('cancelled')], 'authorize, read pi', { reason: 'cancelled' }],
-  ['another card', OTHER_CARD, [found('authorized')], 'search, read pi', APPROVED],
+  ['another card', OTHER_CARD, [found('authorized')], 'search', APPROVED],
   ['another card that was never sent', OTHER_CARD, [null, DECLINED], 'search, authorize', DECLINED],
   ['a late decline', KNOWN, [found('declined', { reason: 'funds' })], 'read pi', { type: 'ended', reason: 'funds' }],
   ['a provider that is behind', KNOWN, [null, found('authorized')], 'read pi, read pi', APPROVED],
@@ -85,7 +93,7 @@ it('P17: repeats a call with pauses that grow to 5 s, for ten minutes', async ()
   expect(sent).toHaveLength(count);
 });
 
-it('P17: ends a payment with a stored error only if a search misses it after 90 s', async () => {
+it('P17: ends a payment with a stored error only if the list lacks it after 90 s', async () => {
   let search = async () => null;
   const { authorize, announced, sent } = providerWith([STORED, () => search()]);
   expect(await authorize()).toEqual(PROCESSING);
@@ -96,7 +104,7 @@ it('P17: ends a payment with a stored error only if a search misses it after 90 
   search = async () => null;
   while (announced.mock.calls.length === 0) await pass(500);
   expect(await authorize(SAME_CARD)).toEqual({ type: 'ended', reason: 'provider_error' });
-  expect(sent.filter((call) => call !== 'search')).toEqual(['authorize']);
+  expect(sent.filter((call) => call !== 'list')).toEqual(['authorize']);
 });
 
 it.each(['cancel', 'onApplicationShutdown'] as const)('stops repeating after %s', async (stop) => {

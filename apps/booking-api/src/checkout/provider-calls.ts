@@ -19,7 +19,10 @@ import { type CheckoutSettings, ProviderGate } from './ports.ts';
 
 const MAX_RUNNING = 10_000;
 const BUSY: Authorization = { type: 'rate-limited', retryAfterMs: 3000 };
-/** If the calls of so many orders have failed since the provider last responded, it is down, and new orders are refused. */
+/**
+ * If the calls of so many orders have failed since the provider last responded, it is down, and new orders are refused.
+ * Orders with a stored server error send no further authorization, so their periodic lookup lets new orders try again.
+ */
 const MAX_FAILING = 20;
 /** A late decision is announced several times, because another request may own the attempt at first. */
 const ANNOUNCEMENTS = { count: 8, intervalMs: 500 };

@@ -238,27 +238,17 @@ it('P17: refuses new orders without sending their token while the provider is do
   await until(async () => (await statuses()).length === 20);
 });
 
-it('P17: keeps the seats after a stored server error, and completes the order with the payment behind it', async () => {
-  const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
-  provider.configure({ serverErrorShare: 1 });
-  await reserve(first.app, request);
-  await until(() => find.mock.calls.length >= 2);
-  expect(await reserve(second.app, request)).toMatchObject(PROCESSING);
-  provider.configure({ searchLagMs: 0 });
-  onTestFinished(() => provider.configure({ searchLagMs: 60_000 }));
-  expect((await outcomeOf(second, request)).status).toBe(202);
-  expect([written().length, await statuses(), attemptsAtProvider()]).toEqual([1, ['authorized'], 1]);
-});
-
-it('P17: finds the payment behind a stored server error in the list, if the search is an hour behind', async () => {
-  const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
+it('P17: keeps the seats after a stored server error, and completes the order with the payment in the list', async () => {
+  const [request, find] = [card(), provider.gateway.find.bind(provider.gateway)];
+  const { promise: isListed, resolve: list } = Promise.withResolvers<void>();
+  const lookUp = vi.spyOn(provider.gateway, 'find').mockImplementation((lookup) => isListed.then(() => find(lookup)));
   provider.configure({ serverErrorShare: 1, searchLagMs: 3_600_000 });
   onTestFinished(() => provider.configure({ searchLagMs: 60_000 }));
   await reserve(first.app, request);
-  await until(() => find.mock.calls.length > 0);
-  const now = performance.now.bind(performance);
-  vi.spyOn(performance, 'now').mockImplementation(() => now() + 90_000);
-  expect((await outcomeOf(first, request)).status).toBe(202);
+  await until(() => lookUp.mock.calls.length > 0);
+  expect(await reserve(second.app, request)).toMatchObject(PROCESSING);
+  list();
+  expect((await outcomeOf(second, request)).status).toBe(202);
   expect([written().length, await statuses(), attemptsAtProvider()]).toEqual([1, ['authorized'], 1]);
 });
 

@@ -18,7 +18,7 @@ import { ProviderLimit } from '../overload/provider-limit.ts';
           kafka,
           logger,
           shopId: fingerprintOf(configuration.TOKEN_SECRET),
-          takeTurnForCopy: () => limit.paced(async () => {}),
+          takeTurn: () => limit.paced(async () => {}),
         }),
     },
   ],

@@ -29,7 +29,7 @@ import { SettlementService } from './settlement.service.ts';
           kafka,
           logger,
           timeoutMs: configuration.PAYMENT_TIMEOUT_MS,
-          takeTurnForCopy: () => budget.spend(async () => {}),
+          takeTurn: () => budget.spend(async () => {}),
         }),
     },
     SettlementService,

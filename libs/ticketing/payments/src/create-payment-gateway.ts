@@ -10,7 +10,7 @@ import type { StripeOptions } from './stripe/stripe-gateway.ts';
 
 const STRIPE_URL = 'https://api.stripe.com';
 
-export interface GatewayOptions extends Pick<StripeOptions, 'shopId' | 'takeTurnForCopy'> {
+export interface GatewayOptions extends Pick<StripeOptions, 'shopId' | 'takeTurn'> {
   readonly kafka: KafkaClient;
   readonly logger: Pick<Logger, 'warn'>;
   /** How long a request to a provider may take. Default 80 s. */

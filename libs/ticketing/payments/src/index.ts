@@ -17,6 +17,8 @@ export {
   ProviderUnavailableError,
   RateLimitedError,
   StillProcessingError,
+  type RefundRequest,
+  type RefundResult,
   StoredServerError,
   UnknownPaymentError,
 } from './payment-gateway.ts';

@@ -46,13 +46,14 @@ export type PaymentResult =
 
 /**
  * A lookup by attempt is a search, which can miss a recent payment. Null proves nothing then. With `since`, it reads the
- * list of all payments from that time instead, which is current, but can take many requests.
+ * list of all payments from that time instead, which is current. It then waits for the next read of that list, which all
+ * such lookups share.
  */
 export type PaymentLookup =
   | { readonly reference: string }
   | { readonly attemptId: string; readonly isTestEvent: boolean; readonly since?: number };
 
-/** A provider also replays a stored server error, so a call needs a new key once `find` shows that it had no effect. */
+/** A provider also replays a stored server error, so a capture or a cancellation needs a new key once `find` shows no effect. */
 interface Idempotent {
   readonly idempotencyKey: string;
 }
@@ -156,7 +157,7 @@ export class RateLimitedError extends Error {
   }
 }
 
-/** This request has authorized nothing. An earlier one with the same key may have, unless `isFinal`. */
+/** This request has had no effect. An earlier one with the same key may have, unless `isFinal`. */
 export class ProviderUnavailableError extends Error {
   readonly code = 'PAYMENT_UNAVAILABLE';
   /** Every repetition would fail in the same way, for example because the provider refuses the request as invalid. */
@@ -169,8 +170,8 @@ export class ProviderUnavailableError extends Error {
 }
 
 /**
- * The provider has stored a server error for this key, so a repetition cannot return the outcome. The card may be
- * authorized, now or later, which only a lookup by attempt shows. Another key could authorize it a second time.
+ * The provider has stored a server error for this key, so a repetition cannot return the outcome. The request may take
+ * effect, now or later, which only a lookup shows. Another key could authorize or refund a second time.
  */
 export class StoredServerError extends Error {
   readonly code = 'PAYMENT_SERVER_ERROR';

@@ -3,16 +3,16 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { StoredServerError } from '../payment-gateway.ts';
-import { authorizationErrorOf, createStripeClient, send } from './stripe-client.ts';
+import { portErrorOf, createStripeClient, send } from './stripe-client.ts';
 
 /** A provider that responds only when the test does. */
-async function setUp(takeTurnForCopy?: () => Promise<unknown>) {
+async function setUp(takeTurn?: () => Promise<unknown>) {
   const received: ServerResponse[] = [];
   const server = createServer((request, response) => request.resume().on('end', () => received.push(response)));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const stripe = createStripeClient({ url, apiKey: 'key', copyAfterMs: 20, takeTurnForCopy });
+  const stripe = createStripeClient({ url, apiKey: 'key', copyAfterMs: 20, takeTurn });
   /** Returns the first copy and its original, which is the one that keeps its connection alive. */
   const twins = async () => {
     const find = (connection: string) =>
@@ -22,7 +22,7 @@ async function setUp(takeTurnForCopy?: () => Promise<unknown>) {
   };
   const authorize = () =>
     send(stripe.paymentIntents.create({ amount: 100, currency: 'eur' }, { idempotencyKey: 'attempt' })).catch(
-      authorizationErrorOf,
+      portErrorOf,
     );
   return { stripe, received, twins, authorize };
 }

@@ -16,8 +16,8 @@ export interface StripeConnection {
   readonly timeoutMs?: number | undefined;
   /** A request without a response for so long is also sent over a new connection. Default 5 s. */
   readonly copyAfterMs?: number;
-  /** Counts such a copy against the caller's share of the rate limit. */
-  readonly takeTurnForCopy?: TakeTurn | undefined;
+  /** Counts such a copy, and each request of a lookup by attempt, against the caller's share of the rate limit. */
+  readonly takeTurn?: TakeTurn | undefined;
 }
 
 const DEFAULT_TIMEOUT_MS = 80_000;
@@ -34,7 +34,7 @@ export function createStripeClient({
   apiKey,
   timeoutMs = DEFAULT_TIMEOUT_MS,
   copyAfterMs,
-  takeTurnForCopy,
+  takeTurn,
 }: StripeConnection): Stripe {
   const { protocol, hostname, port } = new URL(url);
   const isPlain = protocol === 'http:';
@@ -42,7 +42,7 @@ export function createStripeClient({
     protocol: isPlain ? 'http' : 'https',
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
     port: port || (isPlain ? 80 : 443),
-    httpClient: new ProviderConnections(isPlain, copyAfterMs, takeTurnForCopy),
+    httpClient: new ProviderConnections(isPlain, copyAfterMs, takeTurn),
     timeout: timeoutMs,
     telemetry: false,
     // Callers own the retries and their rate budget.
@@ -50,8 +50,8 @@ export function createStripeClient({
   });
 }
 
-/** Returns the port's error for an authorization without a decision. Any other error means that its outcome is unknown. */
-export function authorizationErrorOf(error: unknown): unknown {
+/** Returns the port's error for an authorization or a refund without a decision. Any other error means that its outcome is unknown. */
+export function portErrorOf(error: unknown): unknown {
   if (!(error instanceof Stripe.errors.StripeError)) return error;
   const { message, statusCode, headers = {}, detail } = error;
   if (statusCode === 409) return new StillProcessingError(message);

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   InvalidWebhookError,
   type PaymentNotification,
@@ -215,6 +215,21 @@ describe('the Stripe adapter with the simulated provider', () => {
     expect((await gateway.find(request))?.status).toBe(status);
   });
 
+  it('P12, P17: counts each request of a lookup by attempt against the rate limit, and shares the list', async () => {
+    const { url, gateway } = await start({ secret: 'key', settings: { searchLagMs: 0 } });
+    const takeTurn = vi.fn(async () => {});
+    const limited = new StripeGateway({ url, apiKey: 'key', webhookSecret: undefined, takeTurn, copyAfterMs: 600_000 });
+    const paid = payment();
+    await gateway.authorize(paid, never);
+    const lookups = [paid, payment(), payment(), payment()].map((request) => limited.find({ ...request, since: 0 }));
+    expect(await Promise.all(lookups)).toMatchObject([{ status: 'authorized' }, null, null, null]);
+    // One page of the list, and the payment that it has.
+    expect(takeTurn).toHaveBeenCalledTimes(2);
+    takeTurn.mockRejectedValueOnce(new RateLimitedError(100));
+    await expect(limited.find(paid)).rejects.toThrow(RateLimitedError);
+    expect(await limited.find(paid)).toMatchObject({ status: 'authorized' });
+  });
+
   it('spares the authorization of the reliable card all random faults', async () => {
     const { gateway } = await start({
       settings: { serverErrorShare: 1, lostResponseShare: 1, declineShare: 1, challengeShare: 1 },
@@ -228,7 +243,7 @@ describe('the Stripe adapter with the simulated provider', () => {
     configure({ serverErrorShare: 1 });
     await expect(gateway.refund(refund)).rejects.toThrow('failed');
     configure({ serverErrorShare: 0 });
-    await expect(gateway.refund(refund)).rejects.toThrow('failed');
+    await expect(gateway.refund(refund)).rejects.toThrow(StoredServerError);
     configure({ keyLifetimeMs: 0 });
     await gateway.refund(refund);
     await gateway.refund(refund);

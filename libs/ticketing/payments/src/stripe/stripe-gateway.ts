@@ -29,11 +29,13 @@ import {
   UnknownPaymentError,
 } from '../payment-gateway.ts';
 import { refundUnitOf, toStripeAmount } from './amounts.ts';
+import type { TakeTurn } from './provider-connections.ts';
+import { RecentPayments } from './recent-payments.ts';
 import {
-  authorizationErrorOf,
   createStripeClient,
   isRefusal,
   listAll,
+  portErrorOf,
   READ_OPTIONS,
   type Refusal,
   send,
@@ -76,12 +78,15 @@ export class StripeGateway extends PaymentGateway {
   readonly #stripe: Stripe;
   readonly #webhookSecret: string | undefined;
   readonly #shopId: string | undefined;
+  readonly #takeTurn: TakeTurn;
+  readonly #recent = new RecentPayments((since) => this.#listSince(since));
 
   constructor(options: StripeOptions) {
     super();
     this.#stripe = createStripeClient(options);
     this.#webhookSecret = options.webhookSecret;
     this.#shopId = options.shopId;
+    this.#takeTurn = options.takeTurn ?? (async () => {});
   }
 
   authorize(request: PaymentRequest, signal: AbortSignal): Promise<PaymentResult> {
@@ -122,7 +127,11 @@ export class StripeGateway extends PaymentGateway {
     const outcome =
       amount === null
         ? null
-        : await sendOrRefusal(this.#stripe.refunds.create({ ...parameters, amount }, { idempotencyKey }));
+        : await sendOrRefusal(this.#stripe.refunds.create({ ...parameters, amount }, { idempotencyKey })).catch(
+            (error: unknown) => {
+              throw portErrorOf(error);
+            },
+          );
     const unit = refundUnitOf(currency);
     const rounded = Math.ceil(request.amount / unit) * unit;
     if (outcome === null || (isRefusal(outcome) && outcome.param === 'amount' && rounded > request.amount)) {
@@ -210,7 +219,7 @@ export class StripeGateway extends PaymentGateway {
       const first = mayExist ? await this.#search(request.attemptId) : null;
       if (first !== null) return toPaymentResult(toPayment(first));
       if (reason !== null) return { type: 'declined', reason };
-      throw authorizationErrorOf(error);
+      throw portErrorOf(error);
     }
   }
 
@@ -235,20 +244,25 @@ export class StripeGateway extends PaymentGateway {
 
   /** The index of the search lags, so the state is read separately. */
   async #search(attemptId: string, since?: number): Promise<Stripe.PaymentIntent | null> {
-    if (since !== undefined) return this.#findInList(attemptId, since);
-    const query = `metadata["seatlog_attempt"]:${JSON.stringify(attemptId)}`;
-    const [found] = (await send(this.#stripe.paymentIntents.search({ query, limit: 1 }, READ_OPTIONS))).data;
-    return found === undefined ? null : this.#retrieve(found.id);
+    const reference =
+      since === undefined ? await this.#searchIndex(attemptId) : await this.#recent.referenceOf(attemptId, since);
+    if (reference === undefined) return null;
+    await this.#takeTurn();
+    return this.#retrieve(reference);
   }
 
-  async #findInList(attemptId: string, since: number): Promise<Stripe.PaymentIntent | null> {
+  async #searchIndex(attemptId: string): Promise<string | undefined> {
+    const query = `metadata["seatlog_attempt"]:${JSON.stringify(attemptId)}`;
+    await this.#takeTurn();
+    return (await send(this.#stripe.paymentIntents.search({ query, limit: 1 }, READ_OPTIONS))).data[0]?.id;
+  }
+
+  #listSince(since: number): AsyncIterable<Stripe.PaymentIntent> {
     const created = { gte: Math.floor(since / 1000) };
-    for await (const intent of listAll((page) =>
-      this.#stripe.paymentIntents.list({ ...page, created }, READ_OPTIONS),
-    )) {
-      if (intent.metadata['seatlog_attempt'] === attemptId) return this.#retrieve(intent.id);
-    }
-    return null;
+    return listAll(async (page) => {
+      await this.#takeTurn();
+      return this.#stripe.paymentIntents.list({ ...page, created }, READ_OPTIONS);
+    });
   }
 
   #refunds(filter: Stripe.RefundListParams): Promise<ByPayment<RefundAtProvider>> {
