@@ -85,13 +85,24 @@ export async function readEventMoney(database: BookingDatabase, eventId: string)
   return onlyRow(rows);
 }
 
+/** What was refunded at the provider, and is not deducted from the refund of other seats than the `affected` ones. */
+const refundedElsewhere = sql`
+  CASE WHEN provider_refunds @> '[{"refundId": null}]' THEN greatest(0, (
+    SELECT coalesce(sum(made.amount), 0)
+    FROM jsonb_to_recordset(provider_refunds) AS made ("refundId" text, status text, amount bigint)
+    WHERE made."refundId" IS NULL AND made.status <> 'failed'
+  ) - (
+    SELECT coalesce(sum(credited), 0) FROM jsonb_to_recordset(refunds) AS own ("seatIds" text[], credited bigint)
+    WHERE NOT own."seatIds" && affected.seat_ids
+  )) ELSE 0 END`;
+
 export async function readCancellation(database: BookingDatabase, eventId: string): Promise<CancellationProgress> {
   const { rows } = await sql<CancellationProgress>`
     WITH affected AS (
-      SELECT order_id AS id, count(*) AS seats, sum(price) AS amount FROM reservations
+      SELECT order_id AS id, count(*) AS seats, sum(price) AS amount, array_agg(seat_id) AS seat_ids FROM reservations
       WHERE event_id = ${eventId} AND (reason IS NULL OR reason = 'EVENT_CANCELLED') GROUP BY order_id
     ), progress AS (
-      SELECT affected.seats, CASE WHEN NOT ${isIssued} THEN affected.amount END AS amount,
+      SELECT affected.seats, CASE WHEN NOT ${isIssued} THEN greatest(0, affected.amount - ${refundedElsewhere}) END AS amount,
              CASE WHEN ${isIssued} THEN affected.amount END AS at_box_office, ${hasFailedRefund} AS has_failed,
              orders.status <> 'CONFIRMED' AND NOT ${isUnsettled} AND due_at IS NULL AS is_settled
       FROM affected

@@ -24,6 +24,12 @@ it('has the times of the buyer for an order that has waited in the log, and ever
     { status: 'SUCCEEDED', amount: 4500, since: NOW + 62_000 },
     { status: 'SUCCEEDED', amount: 0, since: NOW + 63_000 },
     { status: 'PENDING', amount: 4500 },
+    { status: 'SUCCEEDED', amount: 100, credited: 100, since: NOW + 64_000 },
+  ]);
+  const atProvider = JSON.stringify([
+    { refundId: null, status: 'succeeded', amount: 100, createdAt: NOW + 40_000 },
+    { refundId: null, status: 'failed', amount: 100, createdAt: NOW + 41_000 },
+    { refundId: 'own', status: 'succeeded', amount: 4500, createdAt: NOW + 62_000 },
   ]);
   await sql
     .raw(`
@@ -31,8 +37,8 @@ it('has the times of the buyer for an order that has waited in the log, and ever
       UPDATE reservations SET admitted_at = '${time(NOW + 90_000)}' WHERE reason IS NULL;
       INSERT INTO undone_admissions (reservation_id, admitted_at, gate, undone_at)
       SELECT id, '${time(NOW + 70_000)}', '', '${time(NOW + 80_000)}' FROM reservations WHERE reason IS NULL;
-      INSERT INTO payments (order_id, reference, event_id, amount, currency, status, settled_at, refunds)
-      VALUES ('${placed.orderId}', 'pay-ann', 'gala', 9000, 'EUR', 'CAPTURED', '${time(NOW + 31_000)}', '${refunds}');
+      INSERT INTO payments (order_id, reference, event_id, amount, currency, status, settled_at, refunds, provider_refunds)
+      VALUES ('${placed.orderId}', 'pay-ann', 'gala', 9000, 'EUR', 'CAPTURED', '${time(NOW + 31_000)}', '${refunds}', '${atProvider}');
       INSERT INTO mails (message_id, order_id, request, status, next_attempt_at)
       SELECT gen_random_uuid(), '${placed.orderId}', '{"kind": "confirmation"}', status, '${time(NOW + 32_000)}'
       FROM unnest(ARRAY['SENT', 'DUE', 'FAILED']) AS status`)
@@ -52,6 +58,7 @@ it('has the times of the buyer for an order that has waited in the log, and ever
     { type: 'confirmed', at: time(NOW + 30_000) },
     { type: 'captured', at: time(NOW + 31_000) },
     { type: 'mailed', at: time(NOW + 32_000), mail: 'confirmation' },
+    { type: 'refunded', at: time(NOW + 40_000) },
     { type: 'returned', at: time(NOW + 61_000), seats: [second] },
     { type: 'refunded', at: time(NOW + 62_000) },
     { type: 'admitted', at: time(NOW + 70_000), seats: [first] },

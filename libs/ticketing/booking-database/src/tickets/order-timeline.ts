@@ -1,5 +1,11 @@
 /** What has happened to an order, and when. It needs only the tables, so it works for as long as they have the order. */
-import { authorizedAmount, lockedAt, type PaymentRefund, type PlacedOrder } from '@seatlog/booking';
+import {
+  authorizedAmount,
+  lockedAt,
+  type PaymentRefund,
+  type PlacedOrder,
+  type RefundAtProvider,
+} from '@seatlog/booking';
 import type { TimelineStep } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
@@ -12,7 +18,12 @@ type Step = Omit<TimelineStep, 'at'> & { readonly at: Date | string | number };
 
 /** What the tables of payments, mails and the door have about an order. Times in JSON are text. */
 interface LaterFacts {
-  readonly payment: { status: string; settledAt: string | null; refunds: readonly PaymentRefund[] } | null;
+  readonly payment: {
+    status: string;
+    settledAt: string | null;
+    refunds: readonly PaymentRefund[];
+    providerRefunds: readonly RefundAtProvider[];
+  } | null;
   readonly mails: readonly { readonly mail: TimelineStep['mail']; readonly at: string }[];
   readonly undone: readonly Record<'reservationId' | 'admittedAt' | 'undoneAt', string>[];
 }
@@ -28,8 +39,8 @@ export async function readTimeline(database: BookingDatabase, order: TicketOrder
   const { orderId, paymentReference } = order;
   const { rows } = await sql<LaterFacts>`
     SELECT (
-      SELECT json_build_object('status', status, 'settledAt', settled_at, 'refunds', refunds) FROM payments
-      WHERE order_id = ${orderId} AND reference = ${paymentReference}
+      SELECT json_build_object('status', status, 'settledAt', settled_at, 'refunds', refunds, 'providerRefunds', provider_refunds)
+      FROM payments WHERE order_id = ${orderId} AND reference = ${paymentReference}
     ) AS payment, to_json(ARRAY(
       SELECT json_build_object('mail', request->>'kind', 'at', next_attempt_at) FROM mails
       WHERE order_id = ${orderId} AND status IN ('SENT', 'KEPT') ORDER BY id
@@ -80,12 +91,17 @@ function decisionSteps({ status, settledAt, tickets }: TicketOrder): Step[] {
 
 function paymentSteps(payment: LaterFacts['payment']): Step[] {
   if (payment === null || payment.settledAt === null) return [];
-  const refunds = payment.refunds.filter(
-    ({ status, amount }) => amount > 0 && (status === 'SUCCEEDED' || status === 'REPAID'),
+  const elsewhere = payment.providerRefunds.flatMap(({ refundId, status, createdAt }) =>
+    refundId === null && status === 'succeeded' && createdAt !== undefined ? createdAt : [],
   );
+  // A refund that others have covered has moved no money itself.
+  const own = payment.refunds
+    .filter(({ status }) => status === 'SUCCEEDED' || status === 'REPAID')
+    .filter(({ amount, credited = 0 }) => amount > (elsewhere.length > 0 ? credited : 0))
+    .map(({ since }) => since);
   return [
     { type: payment.status === 'CAPTURED' ? 'captured' : 'released', at: payment.settledAt },
-    ...refunds.map(({ since }): Step => ({ type: 'refunded', at: since })),
+    ...[...elsewhere, ...own].map((at): Step => ({ type: 'refunded', at })),
   ];
 }
 
