@@ -4,15 +4,17 @@ import { abortable } from '@seatlog/runtime';
 import { BackgroundLoop, type Logger } from '@seatlog/service';
 import { LOGGER } from '@seatlog/service/nest';
 import { delayAfter } from './mail/mail-server.ts';
-import { KEY_PAUSE_MS, MAX_NOT_FOUND_PAUSE_MS, MAX_POLL_MS } from './payments/settle-payment.ts';
+import { MAX_NOT_FOUND_PAUSE_MS, MAX_POLL_MS } from './payments/settle-payment.ts';
 
 const INTERVAL_MS = 10_000;
 /** `MailRepository.claim` puts a mail that waits for a capture back for at most this long. */
 const MAX_CAPTURE_WAIT_MS = 120_000;
+/** Longer than the minute for which `postponePayment` can put a payment back. */
+const MAX_PAYMENT_PAUSE_MS = 70_000;
 /** The pause of a mail stops growing before this attempt. */
 const MAIL_ATTEMPTS = 20;
 const MAX_PAUSES = {
-  paymentMs: KEY_PAUSE_MS,
+  paymentMs: MAX_PAYMENT_PAUSE_MS,
   unknownPaymentMs: MAX_NOT_FOUND_PAUSE_MS,
   pendingRefundMs: MAX_POLL_MS,
   mailMs: Array.from({ length: MAIL_ATTEMPTS }, (_, attempts) => Math.max(MAX_CAPTURE_WAIT_MS, delayAfter(attempts))),

@@ -223,18 +223,17 @@ it('P4: looks up an unknown outcome, so a provider that has forgotten the key re
   expect(await atProvider(paid)).toEqual(['captured', 3 * PRICE, PRICE]);
 });
 
-it.for([1, 2])('P4: captures and refunds once after a stored server error, if call %i is executed', async (calls) => {
+it.for(['capture', 'refund'] as const)('P4: makes a %s once that was executed despite a server error', async (call) => {
   const paid = await buy();
-  for (const call of ['capture', 'refund'] as const) {
-    const send = provider.gateway[call].bind(provider.gateway) as (request: object) => Promise<never>;
-    const recover = () => provider.configure({ serverErrorShare: 0 });
-    const spy = vi.spyOn(provider.gateway, call).mockImplementation((each: object) => send(each).finally(recover));
-    provider.configure({ serverErrorShare: 1 / calls }); // The draw of 0.4 is executed if it is below half the share.
-    if (call === 'refund') await fixture.apply(...cancelled(paid));
-    await settle();
-    expect(spy).toHaveBeenCalledTimes(calls);
-  }
-  expect(await atProvider(paid)).toEqual(['captured', PRICE, PRICE]);
+  if (call === 'refund') await settle();
+  const send = provider.gateway[call].bind(provider.gateway) as (request: object) => Promise<never>;
+  const recover = () => provider.configure({ serverErrorShare: 0 });
+  const spy = vi.spyOn(provider.gateway, call).mockImplementation((each: object) => send(each).finally(recover));
+  provider.configure({ serverErrorShare: 1 }); // The draw of 0.4 is executed, because it is below half the share.
+  if (call === 'refund') await fixture.apply(...cancelled(paid));
+  await settle();
+  expect(spy).toHaveBeenCalledOnce();
+  expect(await atProvider(paid)).toEqual(['captured', PRICE, ...(call === 'refund' ? [PRICE] : [])]);
 });
 
 it('P2: refunds an order that is cancelled while the outcome of its capture is unknown', async () => {
@@ -569,7 +568,12 @@ it('P5: with the key of another account nothing is decided, and the age of the m
 });
 
 it('P15: cancels every order of a cancelled event, also one in flight, and returns the total of the dry run', async () => {
-  const [sold, inFlight] = [await buy(2), await authorize(newOrder())];
+  const [sold, inFlight, part, returned] = [await buy(2), await authorize(newOrder()), await buy(2), await buy(2)];
+  await settle();
+  // The return of a seat uses up most of the second refund.
+  await Promise.all([refundElsewhere(part, 1234), refundElsewhere(returned, PRICE + 100)]);
+  await reconcile();
+  await fixture.apply(...seatReturnedEvents(returned, [returned.seats[0]!.seatId], Date.now()));
   await settle();
   const [dryRun, before] = [await cancellations.readCancellation(EVENT), await payments.readEventMoney(EVENT)];
   expect(dryRun).toMatchObject({ amount: before.captured - before.refunded - before.repaid, doneOrders: 0 });

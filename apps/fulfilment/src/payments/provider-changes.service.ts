@@ -33,6 +33,8 @@ export class ProviderChangesService {
   }
 
   async sweep(now: number, signal: AbortSignal): Promise<void> {
+    // The list leaves out the refunds of the shop that have succeeded.
+    await this.payments.recheckUnknownRefunds();
     // If the clock was ahead, the last sweep has not seen all that it counts as checked (T34).
     const isComplete = now >= this.#nextCompleteSweep || now < this.#checkedUntil;
     if (isComplete) this.#nextCompleteSweep = now;

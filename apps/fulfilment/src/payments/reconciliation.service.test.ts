@@ -187,7 +187,7 @@ it('P18: lists the new changes in each sweep, all of them after a pause per item
     if (failure !== null) throw failure;
   }
   const service = new ProviderChangesService(
-    { recheckChangedPayments: recheck } as never,
+    { recheckChangedPayments: recheck, recheckUnknownRefunds: async () => {} } as never,
     { listChanges } as never,
     logger,
   );
@@ -201,7 +201,11 @@ it('P18: lists the new changes in each sweep, all of them after a pause per item
 
 it('T34: lists all changes again after the clock was ahead', async () => {
   const listChanges = vi.fn((_from: number) => [null]);
-  const service = new ProviderChangesService({} as never, { listChanges } as never, logger);
+  const service = new ProviderChangesService(
+    { recheckUnknownRefunds: async () => {} } as never,
+    { listChanges } as never,
+    logger,
+  );
   for (const now of [NOW + DAY, NOW]) await service.sweep(now, signal);
   expect(listChanges).toHaveBeenLastCalledWith(NOW - 180 * DAY);
 });

@@ -1,13 +1,16 @@
 /** Single steps at a scripted provider. The order has two seats of 500 each. */
 import { planSettlement } from '@seatlog/booking';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
-import { RateLimitedError } from '@seatlog/payments';
+import { ProviderUnavailableError, RateLimitedError, StoredServerError } from '@seatlog/payments';
 import { expect, it } from 'vitest';
 import { settlePayment } from './settle-payment.ts';
 
 useVirtualTime();
 const PAID = { capturedAmount: 1000, refunds: [] };
 const [LOST, REFUSED] = [new Error('lost'), { type: 'failed', reason: 'no' }];
+const STORED = new StoredServerError('500');
+const EXECUTED = { ...PAID, refunds: [{ refundId: 'r', amount: 500, status: 'succeeded' }] };
+const DISPUTED = { ...PAID, disputes: [{ id: 'dp', status: 'open', amount: 1000 }] };
 const refundOf = (status: string, fields = {}) => ({
   refundId: 'r',
   seatIds: ['b'],
@@ -38,6 +41,10 @@ const states = {
       status: 'CAPTURED',
       refunds: [refundOf('SUCCEEDED', { refundId: 'q', seatIds: ['a'] }), refundOf('REQUESTED')],
     },
+  },
+  unknown: {
+    live: 'a',
+    payment: { status: 'CAPTURED', refunds: [refundOf('FAILED', { failure: 'outcome_unknown' })] },
   },
   waiting: { live: 'a', payment: { status: 'CAPTURED', refunds: [refundOf('PENDING')] } },
   nothing: { live: 'a', payment: { status: 'CAPTURED', amount: 0, refunds: [refundOf('REQUESTED', { amount: 0 })] } },
@@ -104,11 +111,26 @@ it.each<[keyof typeof states, number, object, string]>([
   ['half', 0, { refund: { type: 'pending' } }, 'refundsOf, refund-r-2-0 500: CAPTURED PENDING'],
   ['last', 0, { refund: REFUSED }, 'refundsOf, refund-r-2-0 500, find: CAPTURED SUCCEEDED FAILED no'],
   ['waiting', 0, {}, 'find: CAPTURED PENDING'],
-  // A refund that would fit twice keeps its key until no earlier call can arrive.
-  ['half', 7, {}, 'find, refund-r-2-0 500: CAPTURED SUCCEEDED'],
-  ['half', 8, {}, 'find, refund-r-2-1 500: CAPTURED SUCCEEDED'],
-  ['whole', 7, {}, 'find, refund-r-2-7 1000: CAPTURED SUCCEEDED'],
-  ['last', 7, {}, 'find, refund-r-2-7 500: CAPTURED SUCCEEDED SUCCEEDED'],
+  // No refund gets a new key by itself. One without an outcome is left to an operator.
+  ['half', 8, {}, 'find, refund-r-2-0 500: CAPTURED SUCCEEDED'],
+  ['whole', 7, {}, 'find, refund-r-2-0 1000: CAPTURED SUCCEEDED'],
+  ['last', 1000, {}, 'find, refund-r-2-0 500: CAPTURED SUCCEEDED SUCCEEDED'],
+  ['half', 6, { refund: STORED }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
+  ['half', 7, { refund: STORED }, 'find, refund-r-2-0 500, find: CAPTURED FAILED outcome_unknown'],
+  ['whole', 7, { refund: STORED }, 'find, refund-r-2-0 1000, find: CAPTURED FAILED outcome_unknown'],
+  ['half', 98, { refund: LOST }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
+  ['half', 99, { refund: LOST }, 'find, refund-r-2-0 500, find: CAPTURED FAILED outcome_unknown'],
+  ['half', 1000, { find: LOST }, 'find: CAPTURED REQUESTED'],
+  ['half', 1000, { refund: new RateLimitedError(70) }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
+  [
+    'half',
+    1000,
+    { refund: new ProviderUnavailableError('no permission', { isFinal: false }) },
+    'find, refund-r-2-0 500: CAPTURED REQUESTED',
+  ],
+  ['unknown', 1, { find: PAID }, 'find: CAPTURED FAILED outcome_unknown'],
+  ['unknown', 1, { find: DISPUTED }, 'find: CAPTURED FAILED outcome_unknown'],
+  ['unknown', 1, { find: EXECUTED }, 'find: CAPTURED SUCCEEDED'],
 ])('P4: moves the money at most once: %s, after %i attempts, %j', async (state, attempts, responses, expected) => {
   expect((await step(state, { attempts }, responses)).summary).toBe(expected);
 });
@@ -152,11 +174,7 @@ it.each<[keyof typeof states, number, object, object]>([
   ['sold', 3, { capture: LOST }, { attempts: 4, dueInMs: 4000, error: 'lost', errorCode: null }],
   ['sold', 7, { capture: LOST }, { attempts: 8, dueInMs: 20_000 }],
   ['sold', 10_000, { find: LOST }, { dueInMs: 20_000 }],
-  // The next attempt has a new key only if the last call cannot arrive any more.
-  ['half', 6, { refund: LOST }, { attempts: 7, dueInMs: 20_000 }],
-  ['half', 7, { refund: LOST }, { attempts: 8, dueInMs: 70_000 }],
-  ['half', 7, { find: LOST }, { attempts: 7, dueInMs: 20_000 }],
-  ['half', 7, { find: null }, { attempts: 8, dueInMs: 70_000 }],
+  ['half', 7, { refund: STORED }, { attempts: 0, dueInMs: null, mails: [{ request: { kind: 'refund-failed' } }] }],
   ['whole', 7, { refund: LOST }, { attempts: 8, dueInMs: 20_000 }],
   ['sold', 20, { find: null }, { dueInMs: 900_000, errorCode: 'PAYMENT_UNKNOWN' }],
   ['sold', 3, { find: new RateLimitedError(70) }, { attempts: 3, dueInMs: 70, error: null, isRateLimited: true }],

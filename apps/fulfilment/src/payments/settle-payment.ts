@@ -1,10 +1,10 @@
 /** One step of one payment at the provider. `nextStep` decides which. */
 import {
   nextStep,
+  OUTCOME_UNKNOWN,
   type Payment,
   type PaymentRefund,
   planSettlement,
-  refundedAmount,
   refundRequestOf,
   returnsBetween,
   type SettlementStep,
@@ -12,7 +12,15 @@ import {
   withRefund,
 } from '@seatlog/booking';
 import { type ClaimedPayment, refundMailsBetween, type SettledPayment } from '@seatlog/booking-database';
-import { type PaymentGateway, providerOf, RateLimitedError, UnknownPaymentError } from '@seatlog/payments';
+import {
+  type PaymentGateway,
+  providerOf,
+  ProviderUnavailableError,
+  RateLimitedError,
+  type RefundResult,
+  StoredServerError,
+  UnknownPaymentError,
+} from '@seatlog/payments';
 import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { toReason } from '@seatlog/service';
 
@@ -23,10 +31,11 @@ const MAX_PAUSE_MS = 20_000;
 export const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
 const MIN_POLL_MS = 1000;
 export const MAX_POLL_MS = 3_600_000;
-/** A refund that the provider could execute twice keeps its idempotency key for this many attempts. */
-const ATTEMPTS_PER_KEY = 8;
-/** The pause between the last call with such a key and the first with the next one, so that none is still on its way. */
-export const KEY_PAUSE_MS = 70_000;
+/**
+ * After so many attempts, a refund without an outcome is left to an operator. A stored server error is only replayed, so
+ * it gets about a minute. Other errors can pass, and get about half an hour, which is far less than the life of a key.
+ */
+const MAX_REFUND_ATTEMPTS = { storedError: 8, otherError: 100 };
 /** Why the capture or the refunds of a closed payment have failed. */
 const CLOSED = 'closed_by_operator';
 
@@ -53,12 +62,10 @@ export async function settlePayment(
     payment = withoutProvider(claimed, Date.now());
     return outcome({ attempts: 0, dueInMs: timeUntilNextStep(payment, claimed), error: null });
   }
-  let hasLookedUp = false;
   try {
     if (payment.amount > 0) payment = await lookUp(claimed, provider);
-    hasLookedUp = true;
     const step = nextStep(payment, order);
-    if (step !== null) payment = await execute(step, payment, keyRoundOf(step, payment, attempts), provider);
+    if (step !== null) payment = await execute(step, payment, attempts, provider);
     if (step?.type === 'refund' && statusOf(payment, step.refund.refundId) === 'FAILED') {
       // The cause may be a dispute. Or the provider has the refund as a failed one, which a retry must not take for its own.
       attempts = Math.max(attempts, 1);
@@ -72,11 +79,7 @@ export async function settlePayment(
     const errorCode = error instanceof UnknownPaymentError ? error.code : null;
     const failure = { error: toReason(errorMessage(error)), errorCode };
     const dueInMs = backoffMs(attempts, FIRST_PAUSE_MS, errorCode === null ? MAX_PAUSE_MS : MAX_NOT_FOUND_PAUSE_MS);
-    const endsKey = (attempts + 1) % ATTEMPTS_PER_KEY === 0 && fitsTwice(nextStep(payment, order), payment);
-    if (!endsKey) return outcome({ ...failure, attempts: attempts + 1, dueInMs });
-    // A failed lookup keeps the key, so that an outage does not end in the long pause.
-    if (!hasLookedUp && errorCode === null) return outcome({ ...failure, attempts, dueInMs });
-    return outcome({ ...failure, attempts: attempts + 1, dueInMs: Math.max(dueInMs, KEY_PAUSE_MS) });
+    return outcome({ ...failure, attempts: attempts + 1, dueInMs });
   }
 }
 
@@ -123,20 +126,11 @@ async function withFound(payment: Payment, provider: Provider): Promise<Payment>
 }
 
 /**
- * A provider replays a stored server error, so a repetition needs a new idempotency key. That is safe if the provider
- * cannot execute the step twice. It can with a partial refund, whose first call may arrive after the lookup.
+ * Nothing about an amount of 0 goes to the provider (P10). A provider replays a stored server error, so each attempt of a
+ * capture or a cancellation has a new idempotency key. Neither can happen twice. A refund can, because the provider may
+ * execute a failed request hours later, so only an operator's retry changes its key (P4).
  */
-function keyRoundOf(step: SettlementStep, payment: Payment, attempts: number): number {
-  return fitsTwice(step, payment) ? Math.floor(attempts / ATTEMPTS_PER_KEY) : attempts;
-}
-
-function fitsTwice(step: SettlementStep | null, payment: Payment): boolean {
-  const left = payment.amount - refundedAmount(payment);
-  return step?.type === 'refund' && 2 * refundRequestOf(payment, step.refund).amount <= left;
-}
-
-/** Nothing about an amount of 0 goes to the provider (P10). */
-async function execute(step: SettlementStep, payment: Payment, keyRound: number, provider: Provider): Promise<Payment> {
+async function execute(step: SettlementStep, payment: Payment, attempts: number, provider: Provider): Promise<Payment> {
   const { reference, amount, currency } = payment;
   if (step.type === 'refund') {
     const { refundId, amount } = refundRequestOf(payment, step.refund);
@@ -145,14 +139,18 @@ async function execute(step: SettlementStep, payment: Payment, keyRound: number,
       refundId,
       amount,
       currency,
-      idempotencyKey: `refund-${refundId}-${step.refund.retries}-${keyRound}`,
+      // Stored refunds may have been sent with a key of this form.
+      idempotencyKey: `refund-${refundId}-${step.refund.retries}-0`,
     };
-    const result = amount === 0 ? ({ type: 'refunded' } as const) : await provider.refund(request);
+    const result =
+      amount === 0
+        ? ({ type: 'refunded' } as const)
+        : await provider.refund(request).catch((error: unknown) => giveUpRefund(error, attempts + 1));
     const status = ({ refunded: 'SUCCEEDED', pending: 'PENDING', failed: 'FAILED' } as const)[result.type];
     const failure = result.type === 'failed' ? result.reason : null;
     return withRefund(payment, { ...step.refund, status, failure, since: Date.now() });
   }
-  const idempotencyKey = `${step.type}-${reference}-${keyRound}`;
+  const idempotencyKey = `${step.type}-${reference}-${attempts}`;
   if (step.type === 'capture') {
     const result = amount === 0 ? null : await provider.capture({ reference, amount, currency, idempotencyKey });
     return result?.type === 'failed'
@@ -165,6 +163,16 @@ async function execute(step: SettlementStep, payment: Payment, keyRound: number,
   const found = await withFound(payment, provider);
   if (found.status === 'CAPTURED') return found;
   throw new Error(`The provider refuses to cancel the payment: ${result.reason}`);
+}
+
+/** Throws the error again if the refund is to be repeated. */
+function giveUpRefund(error: unknown, attempts: number): RefundResult {
+  const hadNoEffect = [RateLimitedError, ProviderUnavailableError, UnknownPaymentError].some(
+    (kind) => error instanceof kind,
+  );
+  const maxAttempts = MAX_REFUND_ATTEMPTS[error instanceof StoredServerError ? 'storedError' : 'otherError'];
+  if (hadNoEffect || attempts < maxAttempts) throw error;
+  return { type: 'failed', reason: OUTCOME_UNKNOWN };
 }
 
 function statusOf({ refunds }: Payment, refundId: string): string | undefined {

@@ -9,6 +9,7 @@ import {
   StuckWorkRepository,
 } from '@seatlog/booking-database';
 import { cancelled, databaseFixture, EVENT, orderOf, PRICE, until } from '@seatlog/booking-database/testing';
+import { type RefundRequest, StoredServerError } from '@seatlog/payments';
 import { startSimulator } from '@seatlog/payments/simulator';
 import { GroupOffsets } from '@seatlog/recovery';
 import { createLogger, HealthRegistry, readConfiguration, Registry } from '@seatlog/service';
@@ -169,6 +170,41 @@ it.each(['repay', 'retry'])(
       [],
       [{ status }],
     ]);
+  },
+);
+
+it('P4: captures with a new key after a stored server error without an effect', async () => {
+  const paid = await buy();
+  const capture = vi.spyOn(gateway, 'capture').mockRejectedValueOnce(new StoredServerError('The request failed.'));
+  await payments.wakePayments([paid]);
+  await hurryUntil(async () => (await statusOf(paid)) === 'CAPTURED');
+  expect(new Set(capture.mock.calls.map(([{ idempotencyKey }]) => idempotencyKey)).size).toBe(2);
+});
+
+it.each(['the provider executes it late', 'an operator retries it'])(
+  'P4: a refund with a stored server error keeps its key, is listed, and is paid once if %s',
+  async (ending) => {
+    const paid = await buy();
+    await payments.wakePayments([paid]);
+    await untilSettled();
+    const sent: RefundRequest[] = [];
+    const refund = gateway.refund.bind(gateway);
+    vi.spyOn(gateway, 'refund').mockImplementation(async (request) => {
+      sent.push(request);
+      if (request.idempotencyKey === sent[0]?.idempotencyKey) throw new StoredServerError('The request failed.');
+      return refund(request);
+    });
+    await fixture.apply(...cancelled(paid));
+    await payments.wakePayments([paid]);
+    await hurryUntil(async () => (await problemsOf(paid))[0]?.problem === 'refund-failed');
+    await untilSettled();
+    expect(await problemsOf(paid)).toMatchObject([{ reason: 'outcome_unknown', amount: PRICE }]);
+    expect(await gateway.refundsOf(paid.reference)).toEqual([]);
+    if (ending === 'an operator retries it') await payments.retryPayment(paid);
+    else await refund(sent[0]!);
+    await new ProviderChangesService(payments, gateway, logger).sweep(Date.now(), never);
+    await untilSettled();
+    expect([await problemsOf(paid), await gateway.refundsOf(paid.reference)]).toMatchObject([[], [{ amount: PRICE }]]);
   },
 );
 

@@ -35,6 +35,7 @@ export type { OrderConfirmed, SeatsEnded } from './records/payment-events.ts';
 export {
   cancellationReasonOf,
   nextStep,
+  OUTCOME_UNKNOWN,
   type PaidOrder,
   type Payment,
   type PaymentDispute,

@@ -39,6 +39,11 @@ const NOT_FOUND: (typeof PROBLEMS)['no-response'] = {
   remedy: 'It is looked up less and less often. Correct the key and retry, or close it if it does not exist.',
 };
 
+const OUTCOME_UNKNOWN: (typeof PROBLEMS)['refund-failed'] = {
+  title: 'Refund unconfirmed',
+  remedy: 'The provider may still make it. Ask there before you retry or repay it, or the buyer can get it twice.',
+};
+
 export function StuckPayments({ event, money }: { readonly event: Sale['event']; readonly money: SaleMoney }) {
   const url = `/api/sale/${event.eventId}`;
   const [chosenPage, choosePage] = useState(1);
@@ -88,9 +93,14 @@ export function StuckPayments({ event, money }: { readonly event: Sale['event'];
   );
 }
 
+function describe({ problem, reason, isNotFound }: StuckPayment): (typeof PROBLEMS)[StuckPayment['problem']] {
+  if (problem === 'refund-failed' && reason === 'outcome_unknown') return OUTCOME_UNKNOWN;
+  return isNotFound && problem === 'no-response' ? NOT_FOUND : PROBLEMS[problem];
+}
+
 function Problem({ payment, event }: { readonly payment: StuckPayment; readonly event: Sale['event'] }) {
   const { orderId, reference, problem, reason, amount, since, isNotFound } = payment;
-  const { title, remedy, isOver } = isNotFound && problem === 'no-response' ? NOT_FOUND : PROBLEMS[problem];
+  const { title, remedy, isOver } = describe(payment);
   const [isRequested, setRequested] = useState(false);
   return (
     <li>

@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import {
   cancellationReasonOf,
+  OUTCOME_UNKNOWN,
   type PaidOrder,
   type PartitionKeyType,
   type Payment,
@@ -140,6 +141,17 @@ export async function recheckChangedPayments(
     FROM behind WHERE order_id = behind_order AND reference = behind_reference
     RETURNING 1`;
   return (await executeAlone(database, statement)).rows.length;
+}
+
+/** Has the payments looked up that have a refund with an unknown outcome, because the provider can execute it late. */
+export async function recheckUnknownRefunds(database: BookingDatabase): Promise<void> {
+  const unknown = JSON.stringify([{ status: 'FAILED', failure: OUTCOME_UNKNOWN }]);
+  const statement = sql`
+    UPDATE payments SET ${lookUpSoon} WHERE ctid = ANY(ARRAY(
+      SELECT ctid FROM payments WHERE ${hasFailedRefund} AND refunds @> ${unknown}::jsonb AND due_at IS NULL
+      FOR NO KEY UPDATE SKIP LOCKED
+    ))`;
+  await executeAlone(database, statement);
 }
 
 /** Requests the failed refunds of a payment again, and ends a pause after an error (P5), and reopens a closed payment. False if it is unknown. */

@@ -97,6 +97,8 @@ export interface ProviderState {
 const MAX_EARLIER_FAILURES = 10;
 /** Why a refund was not sent, although the provider has not refused it. */
 const UNCLEAR = 'unclear_after_restore';
+/** Why a refund has failed that the provider may still execute. Only an operator may send it again (P4). */
+export const OUTCOME_UNKNOWN = 'outcome_unknown';
 
 /**
  * Adds what the order demands of the payment, and returns the same object if that is nothing. Store the result before
@@ -205,7 +207,8 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
     disputes,
   };
   // A failed refund waits for the end of the dispute too, so that nobody repays money that the bank then takes again.
-  return hasDispute(adopted, 'open') ? retryFailedRefunds(adopted, now) : adopted;
+  if (!hasDispute(adopted, 'open')) return adopted;
+  return retryFailedRefunds(adopted, now, ({ failure }) => failure !== OUTCOME_UNKNOWN);
 }
 
 /**
@@ -263,9 +266,13 @@ function restIdOf({ orderId, reference }: Payment, refundId: string): string {
   return paymentMessageIdOf(orderId, reference, `rest of ${refundId}`);
 }
 
-export function retryFailedRefunds(payment: Payment, now: number): Payment {
+export function retryFailedRefunds(
+  payment: Payment,
+  now: number,
+  mayRetry: (refund: PaymentRefund) => boolean = () => true,
+): Payment {
   const refunds = payment.refunds.map((refund): PaymentRefund => {
-    if (refund.status !== 'FAILED') return refund;
+    if (refund.status !== 'FAILED' || !mayRetry(refund)) return refund;
     return { ...withStatus(refund, 'REQUESTED', now), retries: refund.retries + 1 };
   });
   return { ...payment, refunds };
