@@ -103,6 +103,23 @@ it('E9: each seat has a code that neither opens nor cancels the order, until it 
   ]);
 });
 
+it('E11, P15: a cancelled event has no valid ticket, even before its orders are cancelled', async () => {
+  const { order, code, codes } = await buy('Cancelled Guest', 2);
+  expect((await scan(code)).result).toBe('ADMITTED');
+  const setCancelled = (at: Date | null) => stored.database.updateTable('events').set({ cancelled_at: at }).execute();
+  onTestFinished(async () => void (await setCancelled(null)));
+  await setCancelled(new Date());
+  expect(await Promise.all(codes.map((each) => scan(each)))).toMatchObject([
+    { result: 'CANCELLED' },
+    { result: 'CANCELLED', ticket: { admittedAt: null } },
+  ]);
+  const tickets = codes.map(() => ({ state: 'cancelled', code: null }));
+  expect(await ticketsOf(order)).toMatchObject({ tickets });
+  expect((await door('/gala/orders?search=Cancelled')).json().orders).toMatchObject([{ tickets }]);
+  expect(parse((await door('/gala/list.csv')).body, { bom: true })).toHaveLength(1);
+  expect((await door('/gala')).json()).toEqual({ sold: 0, admitted: 0 });
+});
+
 it('E11: twenty doors that scan one ticket at once admit it once, and only that scan succeeds again', async () => {
   const { code } = await buy();
   const scans = Array.from({ length: 20 }, (_, index) => ({ scanId: randomUUID(), gate: `Door ${index}` }));

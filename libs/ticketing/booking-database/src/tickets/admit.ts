@@ -43,9 +43,18 @@ export function admit(database: BookingDatabase, scan: Scan): Promise<Admission 
     const orderId = found.order_id;
     if (found.event_id !== scan.eventId) return { result: 'OTHER_EVENT', orderId };
     const [order] = await lockOrders(transaction, [orderId]);
+    if (await isCancelled(transaction, scan.eventId)) return { result: 'CANCELLED', orderId };
     if (order?.status === 'PENDING') return { result: 'NOT_CONFIRMED', orderId };
     return { result: (await refusalOf(transaction, scan)) ?? (await insertAdmission(transaction, scan)), orderId };
   });
+}
+
+/** Fulfilment cancels the orders of a cancelled event, but it can take long to reach this one (P15). */
+async function isCancelled(transaction: BookingTransaction, eventId: string): Promise<boolean> {
+  const { rows } = await sql`SELECT FROM events WHERE id = ${eventId} AND cancelled_at IS NOT NULL`.execute(
+    transaction,
+  );
+  return rows.length > 0;
 }
 
 async function refusalOf(

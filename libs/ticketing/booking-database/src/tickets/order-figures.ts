@@ -65,7 +65,8 @@ export async function readTotals(
 
 export async function countAdmissions(database: BookingDatabase, eventId: string): Promise<DoorCounts> {
   const { rows } = await sql<{ live: number; admitted: number }>`
-    SELECT ${TICKET_COUNTS} FROM reservations WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(database);
+    SELECT ${TICKET_COUNTS} FROM reservations WHERE event_id = ${eventId} AND status = 'CONFIRMED'
+      AND NOT EXISTS (SELECT FROM events WHERE id = ${eventId} AND cancelled_at IS NOT NULL)`.execute(database);
   const { live = 0, admitted = 0 } = rows[0] ?? {};
   return { sold: live, admitted };
 }

@@ -63,8 +63,18 @@ export class TicketRepository {
       tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
         const seat = seats.get(row.seatId);
         const place = seat === undefined ? row.seatId : describeTicketPlace(seat);
-        const state = stateOf(row, order);
-        return { ...row, place, flags: seat?.flags, state, disputed: state === 'valid' && order.dispute === 'open' };
+        // Fulfilment may not have reached this order of a cancelled event yet (P15).
+        const isVoid = Boolean(events.get(order.eventId)?.cancelledAt);
+        const state = isVoid ? 'cancelled' : stateOf(row, order);
+        const reason = row.reason ?? (isVoid ? 'EVENT_CANCELLED' : null);
+        return {
+          ...row,
+          reason,
+          place,
+          flags: seat?.flags,
+          state,
+          disputed: state === 'valid' && order.dispute === 'open',
+        };
       }),
     }));
   }
