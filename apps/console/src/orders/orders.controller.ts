@@ -30,6 +30,8 @@ import {
   type TicketOrder,
   TicketRepository,
 } from '@seatlog/booking-database';
+import { withTimeout } from '@seatlog/runtime';
+import { PendingContacts } from '@seatlog/seat-lock';
 import { endOf } from '@seatlog/seating-plans/definitions';
 import { linkWithSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
@@ -42,6 +44,8 @@ import { OperatorGuard } from '../http/operator.guard.ts';
 import { paymentsOf } from './payment-history.ts';
 
 const MAX_FOUND_ORDERS = 50;
+/** An order is shown without its contact if Redis takes longer. */
+const CONTACT_TIMEOUT_MS = 1000;
 const idSchema = z.uuid('This is not the id of an order');
 const searchSchema = z.string().max(200).default('');
 const undoSchema = z.object({ seatId: seatIdSchema, admittedAt: z.iso.datetime() });
@@ -54,6 +58,7 @@ export class OrdersController {
     private readonly cancellations: CancellationRepository,
     private readonly tickets: TicketRepository,
     private readonly contacts: ContactRepository,
+    private readonly pendingContacts: PendingContacts,
     private readonly mails: MailRepository,
     private readonly payments: PaymentRepository,
     private readonly catalogue: CatalogueRepository,
@@ -71,7 +76,7 @@ export class OrdersController {
     @Query('event', { schema: eventIdSchema.optional() }) eventId: string | undefined,
   ): Promise<Found<OperatorOrder>> {
     const { orders, hasMore } = await this.tickets.search({ text, eventId, limit: MAX_FOUND_ORDERS });
-    return { orders: orders.map(toOperatorOrder), hasMore };
+    return { orders: (await this.#withNewContacts(orders)).map(toOperatorOrder), hasMore };
   }
 
   @Get('orders/events')
@@ -90,7 +95,8 @@ export class OrdersController {
   @Get('orders/:id')
   @Header('cache-control', 'no-store')
   async read(@Param('id', { schema: idSchema }) orderId: string): Promise<OperatorOrderDetails> {
-    const order = await this.#find(orderId);
+    const stored = await this.#find(orderId);
+    const [order = stored] = await this.#withNewContacts([stored]);
     const payments = paymentsOf(order, await this.payments.readPaymentsOfOrder(orderId));
     const undoneAdmissions = await this.tickets.readUndoneAdmissions(orderId);
     const mails = await this.mails.ofOrder(orderId);
@@ -127,8 +133,11 @@ export class OrdersController {
     @Param('id', { schema: idSchema }) orderId: string,
     @Body({ schema: mailSchema }) { email }: z.infer<typeof mailSchema>,
   ): Promise<OperatorOrderDetails> {
-    const { name, status } = await this.#find(orderId);
+    const { status, event } = await this.#find(orderId);
     if (status !== 'CONFIRMED') throw new ConflictException('Only a confirmed order has tickets.');
+    if (event?.cancelledAt) throw new ConflictException('The event is cancelled, so its tickets are not valid.');
+    // Fulfilment does not copy a contact over the one that is stored here, so this must not go on without Redis.
+    const name = (await this.contacts.read([orderId], this.pendingContacts)).get(orderId)?.name ?? null;
     await this.contacts.replace(orderId, { name, email });
     if ((await this.mails.retryNow(orderId)) === 0) {
       await this.mails.add([{ messageId: randomUUID(), orderId, request: { kind: 'confirmation', byOperator: true } }]);
@@ -141,6 +150,15 @@ export class OrdersController {
   door(): { readonly url: string | null } {
     const { DOOR_SECRET, SHOP_URL } = this.configuration;
     return { url: DOOR_SECRET === undefined ? null : linkWithSecret(new URL('/door', SHOP_URL).href, DOOR_SECRET) };
+  }
+
+  /** Adds the contacts that fulfilment has not copied from Redis yet. */
+  async #withNewContacts(orders: readonly TicketOrder[]): Promise<readonly TicketOrder[]> {
+    const orderIds = orders.filter(({ name, email }) => name === null && email === null).map(({ orderId }) => orderId);
+    if (orderIds.length === 0) return orders;
+    const read = () => this.contacts.read(orderIds, this.pendingContacts);
+    const found = await withTimeout(CONTACT_TIMEOUT_MS, read).catch(() => null);
+    return orders.map((order) => ({ ...order, ...found?.get(order.orderId) }));
   }
 
   async #find(orderId: string): Promise<TicketOrder> {
