@@ -2,7 +2,7 @@
 import { describeDetails, formatMoney, issueKindOf, orderNumberOf, signTicketCode } from '@seatlog/booking';
 import type { MailBackground, NewMail } from '@seatlog/booking-database';
 import { isSimulatedPayment } from '@seatlog/payments';
-import { performanceName, type SeatFlag } from '@seatlog/seating-plans';
+import { performanceWithZone, type SeatFlag } from '@seatlog/seating-plans';
 import type { MailMessage } from '@seatlog/contracts';
 import { calendarEntry } from './calendar-entry.ts';
 import { type Content, describeEvent, greeting, linkTo, type Order, paragraph, type Shop } from './content.ts';
@@ -102,5 +102,5 @@ function confirmation(order: Order, shop: Shop): Content {
       ? [{ type: 'heading', text: 'About the event' } as const, ...event.description.split('\n\n').map(paragraph)]
       : []),
   ];
-  return { subject: `Your ${noun} for ${performanceName(event)}`, blocks, attachments: images };
+  return { subject: `Your ${noun} for ${performanceWithZone(event)}`, blocks, attachments: images };
 }

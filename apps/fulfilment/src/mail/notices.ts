@@ -1,6 +1,6 @@
 /** The texts of the mails that follow the tickets. */
 import { formatMoney, issueKindOf, orderNumberOf } from '@seatlog/booking';
-import { formatVenueTime, performanceName } from '@seatlog/seating-plans';
+import { formatVenueTime, performanceWithZone } from '@seatlog/seating-plans';
 import { type Content, describeEvent, greeting, linkTo, type Order, paragraph, type Shop } from './content.ts';
 import type { Block } from './layout.ts';
 import { type EndingNews, liveTickets, type MoveNews } from './news.ts';
@@ -64,7 +64,7 @@ function describeMoney({ dispute, currency }: Order, { money, amount }: EndingNe
 
 /** Returns the title and the subject. That the event is cancelled matters more than the money. */
 function headlinesOf({ event, dispute }: Order, { untold, money, amount }: EndingNews): [string, string] {
-  const name = performanceName(event);
+  const name = performanceWithZone(event);
   if (untold.some(({ reason }) => reason === 'EVENT_CANCELLED'))
     return ['The event is cancelled', `${name} is cancelled`];
   const hasFailed = money === 'failed' || money === 'revoked';
@@ -103,7 +103,7 @@ export function moveNotice(
     { type: 'link', text: 'View your tickets', url: linkTo(order, shop) },
     { type: 'note', text: `Order ${orderNumberOf(order.orderId)}. Open the attachment to update your calendar.` },
   ];
-  return { subject: `New ${news} for ${performanceName(order.event)}`, blocks };
+  return { subject: `New ${news} for ${performanceWithZone(order.event)}`, blocks };
 }
 
 /** It greets nobody, because the orders of an address can have different names. */
@@ -113,6 +113,7 @@ export function linksNotice(orders: readonly Order[], shop: Shop): Content {
     paragraph('Someone has asked for the links to the tickets that were ordered with this address.'),
     ...orders.flatMap((order): Block[] => [
       ...describeEvent(order),
+      ...liveTickets(order).map(({ place }) => paragraph(place)),
       { type: 'link', text: `Open order ${orderNumberOf(order.orderId)}`, url: linkTo(order, shop) },
     ]),
     { type: 'note', text: 'Anyone who has a link can cancel its order. If you did not ask for this mail, ignore it.' },
