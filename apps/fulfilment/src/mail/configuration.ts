@@ -1,5 +1,7 @@
 import { MIN_TOKEN_SECRET_LENGTH } from '@seatlog/booking';
+import { paymentFields } from '@seatlog/payments';
 import { field } from '@seatlog/service';
+import { smtpUrlProblem } from '@seatlog/service/smtp';
 import addressparser from 'nodemailer/lib/addressparser';
 import { z } from 'zod';
 
@@ -11,6 +13,11 @@ const NEEDED = ['REDIS_URL', 'TOKEN_SECRET', 'SHOP_URL'] as const;
 
 export function missingForMail(configuration: MailConfiguration): string[] {
   return configuration.SEND_MAIL ? NEEDED.filter((name) => configuration[name] === undefined) : [];
+}
+
+/** Whether real buyers wait for the mails. A live key of Stripe shows that too, even without `PUBLIC_SHOP`. */
+export function hasRealBuyers({ PUBLIC_SHOP, STRIPE_SECRET_KEY = '' }: MailConfiguration): boolean {
+  return PUBLIC_SHOP || /^[sr]k_live_/.test(STRIPE_SECRET_KEY);
 }
 
 /** Optional, because a deployment without them still pays refunds. */
@@ -29,9 +36,13 @@ export const mailFields = {
   SHOP_URL: field.baseUrl.optional().describe('Address of the shop in browsers, for the links in mails.'),
   SMTP_URL: field
     .url('smtp', 'smtps')
+    .superRefine((url, context) => {
+      const message = smtpUrlProblem(url);
+      if (message !== null) context.addIssue({ code: 'custom', message });
+    })
     .optional()
     .describe(
-      'Mail server, such as smtps://user:password@host, without which mails stay in the mailbox of the console, or wait in a public shop.',
+      'Mail server, such as smtps://user:password@host, without which mails stay in the mailbox of the console, or wait in a shop that is public or has a live key of Stripe.',
     ),
   MAIL_FROM: field
     .key()
@@ -57,17 +68,18 @@ export const mailFields = {
     ),
 };
 
-export const mailSchema = z
-  .object(mailFields)
+const mailObject = z.object({ ...mailFields, STRIPE_SECRET_KEY: paymentFields.STRIPE_SECRET_KEY });
+
+export const mailSchema = mailObject
   .refine(({ SMTP_URL, MAIL_FROM }) => SMTP_URL === undefined || MAIL_FROM !== undefined, {
     path: ['MAIL_FROM'],
     error: 'is required with SMTP_URL',
   })
   .superRefine((configuration, context) => {
     const message =
-      "is required in a public shop, unless SEND_MAIL is false, because the buyers' addresses would expire";
-    for (const name of configuration.PUBLIC_SHOP ? missingForMail(configuration) : [])
+      "is required in a shop that is public or has a live key of Stripe, unless SEND_MAIL is false, because the buyers' addresses would expire";
+    for (const name of hasRealBuyers(configuration) ? missingForMail(configuration) : [])
       context.addIssue({ code: 'custom', path: [name], message });
   });
 
-export type MailConfiguration = z.infer<z.ZodObject<typeof mailFields>>;
+export type MailConfiguration = z.infer<typeof mailObject>;

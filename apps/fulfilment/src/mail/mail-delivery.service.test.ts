@@ -200,19 +200,48 @@ it.each([5, 240, 1200])(
   },
 );
 
-it('E14: a public shop without a mail server leaves the mails of real events due, and says why', async () => {
-  const { run, send, due, readOrders, outcomes } = deliveryOf([LINKS], { PUBLIC_SHOP: true });
-  const [mail] = due;
+it('E10: each sender pauses for a minute after a refused login', async () => {
+  const { run, send } = deliveryOf(Array.from({ length: 100 }, () => LINKS));
   send.mockRestore();
-  await run(10);
-  readOrders.mockResolvedValue([{ ...order, event: { ...event, test: true } }]);
-  due.push(mail!);
+  const refusal = Object.assign(new Error('Invalid login'), { code: 'EAUTH', responseCode: 454 });
+  using smtp = vi.spyOn(SmtpClient.prototype, 'send').mockRejectedValue(refusal);
+  await run(59_000);
+  expect(smtp).toHaveBeenCalledTimes(5);
   await pass(2000);
-  expect(outcomes()).toMatchObject([
-    { status: 'DUE', error: 'SMTP_URL is not set', isOutage: true },
-    { status: 'KEPT' },
-  ]);
+  expect(smtp).toHaveBeenCalledTimes(10);
 });
+
+it.each([
+  ['rateLimit=2', 21],
+  ['rateLimit=7&maxConnections=3', 71],
+  ['rateLimit=30&rateDelta=60000', 6],
+])('E10: all senders together keep to %s', async (query, count) => {
+  const { run, send } = deliveryOf(
+    Array.from({ length: 100 }, () => LINKS),
+    { SMTP_URL: `smtp://unused?${query}` },
+  );
+  send.mockRestore();
+  using smtp = vi.spyOn(SmtpClient.prototype, 'send').mockResolvedValue();
+  await run(10_100);
+  expect(smtp).toHaveBeenCalledTimes(count);
+});
+
+it.each([{ PUBLIC_SHOP: true }, { STRIPE_SECRET_KEY: 'sk_live_1' }])(
+  'E14: without a mail server, %j leaves the mails of real events due, and says why',
+  async (settings) => {
+    const { run, send, due, readOrders, outcomes } = deliveryOf([LINKS], settings);
+    const [mail] = due;
+    send.mockRestore();
+    await run(10);
+    readOrders.mockResolvedValue([{ ...order, event: { ...event, test: true } }]);
+    due.push(mail!);
+    await pass(2000);
+    expect(outcomes()).toMatchObject([
+      { status: 'DUE', error: 'SMTP_URL is not set', isOutage: true },
+      { status: 'KEPT' },
+    ]);
+  },
+);
 
 it('E10: new mails that seem to meet an outage do not make the next new one wait', async () => {
   const { run, send, due, outcomes } = deliveryOf(Array.from({ length: 30 }, () => LINKS));

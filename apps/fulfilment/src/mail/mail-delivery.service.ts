@@ -26,7 +26,7 @@ import type { MailMessage } from '@seatlog/contracts';
 import { errorMessage, retry, systemSleep } from '@seatlog/runtime';
 import { BackgroundLoop, Counter, type Logger, Progress, Registry, type Round, toReason } from '@seatlog/service';
 import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
-import type { MailConfiguration } from './configuration.ts';
+import { hasRealBuyers, type MailConfiguration } from './configuration.ts';
 import type { Order, Shop } from './content.ts';
 import { countMail, type MailLimits } from './mail-limits.ts';
 import { MailRedis } from './mail-redis.service.ts';
@@ -89,8 +89,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     const { SHOP_URL: url = '', TOKEN_SECRET: tokenSecret = '', SMTP_URL, MAIL_FROM = '' } = configuration;
     this.#shop = { url, tokenSecret };
     this.#limits = configuration;
-    // The mailbox is final, and the buyers of a public shop must get their mails once it has a server.
-    this.#server = SMTP_URL === undefined && !configuration.PUBLIC_SHOP ? null : new MailServer(SMTP_URL, MAIL_FROM);
+    // The mailbox is final, and real buyers must get their mails once the shop has a server.
+    this.#server = SMTP_URL === undefined && !hasRealBuyers(configuration) ? null : new MailServer(SMTP_URL, MAIL_FROM);
     this.#attempts = new Counter({
       name: 'seatlog_mail_attempts_total',
       help: 'Attempts to send a mail, by outcome: sent, kept (in the mailbox), skipped, due (again later) or failed.',

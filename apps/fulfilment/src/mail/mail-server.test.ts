@@ -101,8 +101,11 @@ function resolveToTwoAddresses() {
   onTestFinished(() => lookup.mockRestore());
 }
 
-const sendTo = (url: string) =>
-  new MailServer(url, 'shop@example.org').send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+async function sendTo(url: string) {
+  const server = new MailServer(url, 'shop@example.org');
+  onTestFinished(() => server.close(0));
+  return server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+}
 
 it.runIf(process.platform === 'linux')('E10: names the cause if all addresses of the host fail', async () => {
   const port = await freePort();
@@ -163,6 +166,73 @@ it.each([
   expect(outcome).toEqual({ status: 'DUE', error: expect.stringContaining('within 600000 ms'), ...expected });
 });
 
+/** Returns the handlers of a server that counts its connections. `respond` decides about the nth mail of one. */
+function counting(respond: (mail: number, connection: number) => Error | 'silence' | null) {
+  const mails = new Map<string, number>();
+  const handlers: SMTPServerOptions = {
+    onMailFrom(_address, { id }, done) {
+      mails.set(id, (mails.get(id) ?? 0) + 1);
+      const response = respond(mails.get(id) ?? 0, mails.size);
+      if (response !== 'silence') done(response);
+    },
+  };
+  return { handlers, mails };
+}
+const failure = (responseCode: number) => Object.assign(new Error('No more'), { responseCode });
+
+it('E10: keeps one connection for mails that follow each other, also after a refused recipient', async () => {
+  const { handlers, mails } = counting(() => null);
+  const { send } = await connect({
+    ...handlers,
+    onRcptTo: ({ address }, _session, done) => done(address.startsWith('bad') ? failure(550) : null),
+  });
+  expect([await send('anna'), await send('bad'), await send('ben')]).toEqual(['SENT', 'FAILED', 'SENT']);
+  expect([...mails.values()]).toEqual([3]);
+});
+
+it.each([421, 452, 530])('E10: replaces a connection that refuses a further mail with %i', async (code) => {
+  const { handlers, mails } = counting((mail) => (mail > 1 ? failure(code) : null));
+  const { send } = await connect(handlers);
+  expect([await send('anna'), await send('ben'), await send('cleo')]).toEqual(['SENT', 'SENT', 'SENT']);
+  expect(mails.size).toBe(3);
+});
+
+it('E10: does not connect again for each mail while the server refuses the sender', async () => {
+  const { handlers, mails } = counting(() => failure(553));
+  const { send } = await connect(handlers, '&maxConnections=1');
+  expect([await send('anna'), await send('ben'), mails.size]).toEqual(['DUE', 'DUE', 1]);
+});
+
+it('E10: replaces a connection that has gone silent, without failing the mail', async () => {
+  using schedule = vi.spyOn(peerTimers, 'schedule');
+  const { handlers, mails } = counting((mail) => {
+    if (mail === 1) return null;
+    schedule.mock.lastCall?.[1]();
+    return 'silence';
+  });
+  const { send } = await connect(handlers);
+  expect([await send('anna'), await send('ben'), mails.size]).toEqual(['SENT', 'SENT', 2]);
+});
+
+it('E10: ends an idle connection, and opens another for the next mail', async () => {
+  const { smtp, send } = await connect({}, '&idleTimeout=1');
+  expect(await send('anna')).toBe('SENT');
+  await expect.poll(() => smtp.connections.size, { timeout: 60_000 }).toBe(0);
+  expect(await send('ben')).toBe('SENT');
+});
+
+it('E10: does not repeat a text by itself after the server has hung up on it', async () => {
+  let texts = 0;
+  const { smtp, send } = await connect({
+    onData: (stream, _session, done) =>
+      void stream.resume().on('end', () => {
+        if ((texts += 1) === 1) return done();
+        for (const connection of smtp.connections) connection.close();
+      }),
+  });
+  expect([await send('anna'), await send('ben'), texts]).toEqual(['SENT', 'DUE', 2]);
+});
+
 it('E10: fails a mail without a valid recipient', () => {
   expect(outcomeOfFailure({ code: 'EENVELOPE' }, 1, true).status).toBe('FAILED');
 });
@@ -215,8 +285,9 @@ it.each([
 it.each([false, true])('E10: keeps to a server that allows one connection, with TLS: %s', async (secure) => {
   const { smtp } = await connect({ secure, maxClients: 1 });
   const { port } = smtp.server.address() as AddressInfo;
-  const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&tls.rejectUnauthorized=false`;
+  const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&maxMessages=2&tls.rejectUnauthorized=false`;
   const server = new MailServer(url, 'shop@example.org');
+  onTestFinished(() => server.close(0));
   const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
   expect(await Promise.all(Array.from({ length: 10 }, send))).toEqual(
     Array.from({ length: 10 }, () => ({ status: 'SENT' })),

@@ -1,11 +1,16 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { DueMail, MailOutcome } from '@seatlog/booking-database';
 import type { MailMessage } from '@seatlog/contracts';
 import { backoffMs, errorMessage } from '@seatlog/runtime';
-import { SmtpClient, type SmtpStage } from '@seatlog/service/smtp';
+import { parseSmtpUrl, SmtpClient, type SmtpStage } from '@seatlog/service/smtp';
 
 export const SENDERS = 5;
 /** A sender waits this long after the server has failed or refused the shop, so that a backlog does not flood it. */
 const PAUSE_MS = 1000;
+/** Its pause after a refused login, because servers lock an account that keeps trying. */
+const LOGIN_PAUSE_MS = 60_000;
+/** Nodemailer's default for the time in which `rateLimit` mails may be sent. */
+const RATE_DELTA_MS = 1000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
 const MAX_OUTAGE_DELAY_MS = 10_000;
@@ -49,64 +54,94 @@ interface Transfer {
   readonly stopping: AbortController;
 }
 
+/** Null if there is no URL. */
+type Sender = SmtpClient | null;
+
 /** Sends a few mails at a time by SMTP, and decides from a failure whether and when to retry. */
 export class MailServer {
-  readonly #client: SmtpClient | null;
+  /** The last one gets the next mail, so that few mails need few connections. */
+  readonly #freeSenders: Sender[];
+  readonly #waiting: ((sender: Sender) => void)[] = [];
   readonly #transfers = new Set<Transfer>();
-  readonly #waiting: (() => void)[] = [];
-  #freeSenders: number;
+  /** Between the starts of two mails. The `rateLimit` of a pool would count only those of its own sender. */
+  readonly #intervalMs: number;
+  #nextStartAt = 0;
   #isClosed = false;
 
   /** Without a URL, the mails wait as in an outage. */
   constructor(url: string | undefined, from: string) {
-    this.#client = url === undefined ? null : new SmtpClient(url, from);
-    const allowed = Number(URL.parse(url ?? '')?.searchParams.get('maxConnections'));
-    this.#freeSenders = allowed >= 1 ? Math.min(Math.floor(allowed), SENDERS) : SENDERS;
+    const {
+      maxConnections = SENDERS,
+      rateLimit = Infinity,
+      rateDelta = RATE_DELTA_MS,
+    } = url === undefined ? {} : parseSmtpUrl(url);
+    const length = Math.min(maxConnections, SENDERS);
+    this.#freeSenders = Array.from({ length }, () => (url === undefined ? null : new SmtpClient(url, from)));
+    this.#intervalMs = rateDelta / rateLimit;
   }
 
   async send(message: MailMessage, mail: DueMail): Promise<MailOutcome> {
-    if (this.#freeSenders > 0) this.#freeSenders -= 1;
-    else if (!this.#isClosed) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     if (this.#isClosed) return NOT_SENT;
-    const outcome = await this.#transmit(message, mail);
-    if ('isOutage' in outcome) setTimeout(() => this.#freeSender(), PAUSE_MS);
-    else this.#freeSender();
+    let sender = this.#freeSenders.pop();
+    if (sender === undefined) sender = await new Promise<Sender>((resolve) => this.#waiting.push(resolve));
+    const { outcome, pauseMs } = await this.#transmit(sender, message, mail);
+    if (pauseMs === undefined || this.#isClosed) this.#free(sender, 'first');
+    // The server may refuse only a further connection or login, so the senders that have one go first.
+    else setTimeout(() => this.#free(sender, 'last'), pauseMs).unref();
     return outcome;
   }
 
   /** Gives back the mails that the server does not have yet. The others wait up to `timeoutMs` for its response. */
   close(timeoutMs: number): void {
     this.#isClosed = true;
-    for (const resume of this.#waiting.splice(0)) resume();
+    for (const resume of this.#waiting.splice(0)) resume(null);
+    for (const sender of this.#freeSenders) sender?.close();
     for (const { stage, stopping } of this.#transfers) {
       if (stage === 'handed-over') setTimeout(() => stopping.abort(), timeoutMs).unref();
       else stopping.abort();
     }
   }
 
-  #freeSender(): void {
+  #free(sender: Sender, turn: 'first' | 'last'): void {
     const resume = this.#waiting.shift();
-    if (resume === undefined) this.#freeSenders += 1;
-    else resume();
+    if (this.#isClosed) sender?.close();
+    else if (resume !== undefined) resume(sender);
+    else if (turn === 'first') this.#freeSenders.push(sender);
+    else this.#freeSenders.unshift(sender);
   }
 
-  async #transmit(message: MailMessage, { messageId, attempts }: DueMail): Promise<MailOutcome> {
-    if (this.#client === null) return outcomeOfFailure(new Error('SMTP_URL is not set'), attempts, false);
+  /** `pauseMs` is set in an outage. */
+  async #transmit(
+    sender: Sender,
+    message: MailMessage,
+    { messageId, attempts }: DueMail,
+  ): Promise<{ readonly outcome: MailOutcome; readonly pauseMs?: number }> {
+    if (this.#isClosed) return { outcome: NOT_SENT };
     const transfer: Transfer = { stage: 'connecting', stopping: new AbortController() };
     const { signal } = transfer.stopping;
     this.#transfers.add(transfer);
     try {
+      if (sender === null) throw new Error('SMTP_URL is not set');
+      await this.#keepRateLimit(signal);
       const attachments = message.attachments.map((attachment) => ({ ...attachment, encoding: 'base64' }));
       // The id is the same in every attempt, so that mail programs can drop a duplicate.
-      const mail = { ...message, messageId: `<${messageId}@seatlog>`, attachments };
-      await this.#client.send(mail, signal, (stage) => (transfer.stage = stage));
-      return { status: 'SENT' };
+      await sender.send({ ...message, messageId, attachments }, signal, (stage) => (transfer.stage = stage));
+      return { outcome: { status: 'SENT' } };
     } catch (cause) {
-      if (signal.aborted) return transfer.stage === 'handed-over' ? UNCONFIRMED : NOT_SENT;
-      return outcomeOfFailure(cause, attempts, transfer.stage !== 'connecting');
+      if (signal.aborted) return { outcome: transfer.stage === 'handed-over' ? UNCONFIRMED : NOT_SENT };
+      const outcome = outcomeOfFailure(cause, attempts, transfer.stage !== 'connecting');
+      if (!('isOutage' in outcome)) return { outcome };
+      return { outcome, pauseMs: (cause as SmtpError).code === 'EAUTH' ? LOGIN_PAUSE_MS : PAUSE_MS };
     } finally {
       this.#transfers.delete(transfer);
     }
+  }
+
+  async #keepRateLimit(signal: AbortSignal): Promise<void> {
+    const now = performance.now();
+    const waitMs = Math.max(0, this.#nextStartAt - now);
+    this.#nextStartAt = now + waitMs + this.#intervalMs;
+    if (waitMs > 0) await sleep(waitMs, undefined, { signal });
   }
 }
 

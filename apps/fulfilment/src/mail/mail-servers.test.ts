@@ -8,6 +8,7 @@ import { issueCertificate } from '@seatlog/local-stack';
 import { peerTimers } from '@seatlog/runtime';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { SENDERS } from './mail-server.ts';
 import { buy, mails, statusesOf, stored, useMailFixture } from './testing/mail-fixture.ts';
 
 /** Replaces the 20 s until the text. It is long enough for a server that responds, also on a busy machine. */
@@ -18,6 +19,7 @@ interface Kind {
   /** What the server does with a new connection while its fault lasts. */
   readonly fault?: (client: Socket) => void;
   readonly maxConnections?: number;
+  readonly maxLogins?: number;
   /** Returns a response that refuses the recipient. */
   readonly refuse?: (address: string, attempt: number) => string | false;
   readonly afterText?: (address: string) => Promise<unknown> | false;
@@ -44,18 +46,22 @@ const KINDS: Record<string, Kind> = {
   },
   down: { fault: (client) => client.resetAndDestroy(), error: /ECONNRESET|EPIPE|closed|disconnected/ },
   silent: { fault: (client) => client.resume(), error: /has not responded/ },
+  // The last row, because it leaves senders that pause for a minute.
+  'limited to two logins': { maxLogins: 2, afterText: () => sleep(500), error: /454 4\.7\.0/ },
 };
 
 describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
   const resources = new AsyncDisposableStack();
   let kind: Kind = {};
   let isFaulty = false;
+  let logins = 0;
+  const admitted = new Set<string>();
+  const clients = new Set<Socket>();
   let [attempted, received]: [string[], string[]] = [[], []];
   const failure = (response: string) =>
     Object.assign(new Error(response.slice(4)), { responseCode: Number(response.slice(0, 3)) });
 
   useMailFixture(async () => {
-    const admitted = new Set<string>();
     const server = new SMTPServer({
       ...(await issueCertificate('localhost')),
       secure: scheme === 'smtps',
@@ -67,7 +73,10 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
         done();
       },
       onClose: ({ id }) => void admitted.delete(id),
-      onAuth: (_login, _session, done) => done(null, { user: 'shop' }),
+      onAuth: (_login, _session, done) =>
+        (logins += 1) > (kind.maxLogins ?? Infinity)
+          ? done(failure('454 4.7.0 Too many login attempts'))
+          : done(null, { user: 'shop' }),
       onRcptTo({ address }, _session, done) {
         attempted.push(address);
         const response = kind.refuse?.(address, attempted.filter((each) => each === address).length);
@@ -85,7 +94,7 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     resources.defer(() => new Promise((resolve) => server.close(resolve)));
     const balancer = createServer((client) => {
-      client.on('error', () => {});
+      clients.add(client.on('error', () => {}).on('close', () => clients.delete(client)));
       if (isFaulty) return kind.fault?.(client);
       const backend = connect((server.server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
       client.on('close', () => backend.destroy());
@@ -100,7 +109,11 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
 
   it.each(Object.keys(KINDS))('E10, F74: each buyer gets one mail from a server that is %s', async (name) => {
     await stored.database.deleteFrom('mails' as never).execute();
+    // Each kind of server begins without connections.
+    for (const client of clients) client.destroy();
+    await until(() => admitted.size === 0);
     kind = KINDS[name]!;
+    logins = 0;
     [attempted, received, isFaulty] = [[], [], kind.fault !== undefined];
     const schedule = peerTimers.schedule.bind(peerTimers);
     using _limit = vi
@@ -116,6 +129,7 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
     await expect.poll(() => Promise.all(orders.map(statusesOf)), { timeout: 60_000 }).toEqual(statuses);
     expect(received.toSorted()).toEqual(BUYERS.filter((address) => kind.unsent?.[address] === undefined));
     if (kind.error === undefined) expect(errors()).toEqual([]);
+    if (kind.maxLogins !== undefined) expect(logins).toBeLessThanOrEqual(SENDERS);
     // The failure of one mail has cost no other an attempt.
     if (kind.unsent !== undefined) expect(errors().filter((error) => !kind.error?.test(error))).toEqual([]);
   });

@@ -23,7 +23,18 @@ it.each(Object.keys(complete))('E14: a public shop that sends mail does not star
   const variables = { ...complete, PUBLIC_SHOP: 'true' };
   expect(mailSchema.safeParse(variables).success).toBe(true);
   expect(mailSchema.safeParse({ ...variables, [name]: undefined }).error?.issues).toMatchObject([{ path: [name] }]);
+  const live = { ...complete, STRIPE_SECRET_KEY: 'rk_live_1', [name]: undefined };
+  expect(mailSchema.safeParse(live).error?.issues).toMatchObject([{ path: [name] }]);
+  expect(mailSchema.safeParse({ ...live, STRIPE_SECRET_KEY: 'sk_test_1' }).success).toBe(true);
   expect(mailSchema.safeParse({ ...variables, [name]: undefined, SEND_MAIL: 'false' }).success).toBe(true);
+});
+
+it.each([
+  ['smtp://unused?ratelimit=5', /unknown option ratelimit/],
+  ['unused', /smtp/],
+])('E10: does not start with the mail server %s', (SMTP_URL, problem) => {
+  const { error } = mailSchema.safeParse({ SMTP_URL, MAIL_FROM: 'shop@example.org' });
+  expect(error?.issues).toMatchObject([{ path: ['SMTP_URL'], message: expect.stringMatching(problem) }]);
 });
 
 it.each([undefined, 'Blue Room', 'a@example.org, b@example.org', 'Club: a@example.org;'])(

@@ -54,7 +54,7 @@ it('E9, E10: sends the codes, the link and a calendar entry once, and markup sta
   await consume(record);
   expect(await statusesOf(order)).toBe('SENT');
   const [{ to, bcc, html, text, attachments }] = received as [Email];
-  expect(received[0]?.messageId).toBe(`<${record.messageId}@seatlog>`);
+  expect(received[0]?.messageId).toBe(`<${record.messageId}@example.org>`);
   expect([to, bcc]).toEqual([[{ name, address: 'anna@example.org' }], undefined]);
   expect(html).not.toMatch(/<script|<img src=x/);
   expect(text).toContain(`Hello ${name},`);
