@@ -16,6 +16,9 @@ const SERIAL_DATE = /^[3-6]\d{4}[.,]\d{5,}$/;
 const MIN_EPOCH_SECONDS = 1e9;
 /** Arrivals are spread evenly within such an interval. */
 const RESOLUTION_MS = 100;
+/** A sale has at most 300,000 buyers. The rest is for titles and headers. */
+const MAX_ROWS = 301_000;
+const MAX_CELLS = 5_000_000;
 
 interface Columns {
   /** -1 if there is none. */
@@ -26,6 +29,7 @@ interface Columns {
 
 /** With `speed` 2, the same buyers arrive in half the time. Throws an `InputError` that names the line. */
 export function parseArrivalsCsv(text: string, file: string, speed: number, note: (line: string) => void): Curve {
+  refuseLargeFile(text, file);
   const all = rowsOf(text, file, FORMAT).map(({ line, cells }) => ({ line, cells: cells.map(bareValue) }));
   const header = all.find((row) => columnsOf(row) !== null);
   const isData = ({ cells }: CsvRow): boolean => /^[\d.,]/.test(cells[0] ?? '');
@@ -50,6 +54,17 @@ export function parseArrivalsCsv(text: string, file: string, speed: number, note
     }),
   );
   return inputAt(file, () => curveOf(points, columns, speed));
+}
+
+/** Counts before the text is split, because cells need many times the memory of their text. */
+function refuseLargeFile(text: string, file: string): void {
+  const refuseAbove = (max: number, pattern: RegExp, what: string): void => {
+    if (text.matchAll(pattern).drop(max).next().done) return;
+    const hint = 'a sale has at most 300000 buyers; export only the counts per second';
+    throw new InputError('FILE_TOO_LARGE', `${file} has more ${what} than the limit of ${max}`, hint);
+  };
+  refuseAbove(MAX_ROWS, /^.*\d/gm, 'rows');
+  refuseAbove(MAX_CELLS, /[\t;|,\n]/g, 'cells');
 }
 
 /** Returns null if the row is not a header. */
