@@ -67,7 +67,12 @@ function bytes(initial: number, min: number, max: number): Values<number> {
 function time(unit: 'ms' | 's', initial: number, min: number, max: number): Values<number> {
   const values = integer(initial, min, max);
   const unitMs = unit === 's' ? 1000 : 1;
-  return { ...values, parse: (text) => values.parse(String(parseDuration(text, { unit }) / unitMs)) };
+  const parse = (text: string): number => values.parse(String(parseDuration(text, { unit }) / unitMs));
+  return {
+    parse,
+    accepts: `a time in whole ${unit === 's' ? 'seconds' : 'ms'} from ${min}${unit} to ${max}${unit}`,
+    default: initial,
+  };
 }
 
 function text(initial: string, accepts: string): Values<string> {
