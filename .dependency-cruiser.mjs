@@ -21,7 +21,8 @@ const labLayers = {
   engine: [],
   levels: ['engine'],
   report: ['engine'],
-  server: ['engine', 'levels', 'report', 'lab'],
+  study: ['engine', 'levels', 'report', 'lab'],
+  server: ['engine', 'levels', 'report', 'lab', 'study'],
 };
 
 /** Parts of libraries whose folders, like those of the apps, may not import each other in a circle. */

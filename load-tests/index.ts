@@ -21,11 +21,11 @@ export { keptFiles, pageWithFigures } from './report/kept-run.ts';
 export { renderComparison, reportFormats, writeReports } from './report/render-report.ts';
 export { describeMachine } from './report/sentences.ts';
 export { terminalReport } from './report/text-reports.ts';
-export { saleFaultNames } from './levels/sale/faults/sale-faults.ts';
+export { processFaults } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
-export { callerPath, findRun, labDirectory, listRuns, RunFolder } from './engine/run-folder/run-folder.ts';
-export { ExitCode } from './engine/runner/exit-code.ts';
+export { callerPath, findRun, labDirectory, listRuns, RunFolder, STUDY_FILE } from './engine/run-folder/run-folder.ts';
+export { ExitCode, worstExitCode } from './engine/runner/exit-code.ts';
 export { maxOpenFiles } from './engine/machine/network-limits.ts';
 export { lockMachine } from './engine/runner/machine-lock.ts';
 export { levelOf, mergeShards, planRun, runLab, thresholdNames } from './lab.ts';
@@ -42,15 +42,17 @@ export {
   parseShard,
   parseStages,
   parseThreshold,
-  FAN_THRESHOLDS,
-  SEARCH_THRESHOLDS,
-  SOLD_OUT_THRESHOLD,
-  STALL_THRESHOLD,
   type Threshold,
 } from './engine/plan/load-plan.ts';
 export { loadReaders } from './engine/statistics/load-figures.ts';
 export { isMeantToSellOut } from './levels/sale/buyers/profiles.ts';
-export { compareLoads, terminalLoadComparison } from './report/load/gate.ts';
+export { compareStudies, terminalStudyComparison } from './report/load/study-gate.ts';
+export { studyJunit, terminalStudyReport } from './report/load/study-formats.ts';
+export { type StudyResult, studyResultOf } from './report/load/study-result.ts';
+export { optionsOf } from './study/entries.ts';
+export { parseThresholds } from './study/plan-load.ts';
+export { NO_STUDY, type PlannedStudy, planStudy } from './study/plan-study.ts';
+export { listStudies, readStudy, type Study, withPathsIn } from './study/study-file.ts';
 export { buyersText } from './report/load/conditions.ts';
 export { type LoadResult, loadResultOf } from './report/load/result.ts';
 export { LOAD_FIGURES } from './report/load/test-result.ts';

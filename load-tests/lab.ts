@@ -3,12 +3,13 @@ import { randomInt } from 'node:crypto';
 import { CommandError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
 import { fingerprint } from './engine/machine/fingerprint.ts';
-import { createPlan } from './engine/plan/create-plan.ts';
+import { createPlan, type Origin } from './engine/plan/create-plan.ts';
 import { type Matrix, unknownName } from './engine/plan/matrix.ts';
 import type { Plan } from './engine/plan/plan.ts';
 import type { LevelName } from './engine/plan/settings.ts';
 import type { RunFolder } from './engine/run-folder/run-folder.ts';
 import { executeRun, type RunOptions } from './engine/runner/run-lab.ts';
+import { executeQuestions } from './engine/runner/run-questions.ts';
 import type { Level } from './engine/runner/subject.ts';
 import { figureNames } from './engine/statistics/attempt-figures.ts';
 import { verdictNames } from './engine/verdict.ts';
@@ -20,7 +21,7 @@ import { ticketingLevel } from './levels/sale/ticketing-level.ts';
 import { storageLevel } from './levels/storage/storage-level.ts';
 import { writeReports } from './report/render-report.ts';
 
-const SEED_RANGE = 1_000_000;
+export const SEED_RANGE = 1_000_000;
 
 const levels: Readonly<Record<LevelName, Level>> = {
   broker: brokerLevel,
@@ -43,28 +44,31 @@ export type LabOptions = Omit<RunOptions, 'level' | 'writeReports'> & Partial<Pi
 
 /** Returns the exit code. */
 export function runLab(folder: RunFolder, options: LabOptions): Promise<number> {
-  return executeRun(folder, {
-    ...options,
-    level: options.level ?? levelOf(folder.read().plan.level),
-    writeReports,
-  });
+  const { level, questions } = folder.plan();
+  const execute = questions === undefined ? executeRun : executeQuestions;
+  return execute(folder, { ...options, level: options.level ?? levelOf(level), writeReports });
 }
 
 /** Plans a run on this machine, without starting or writing anything. Throws a `CommandError` for an invalid matrix. */
-export function planRun(matrix: Matrix, origin: Pick<Plan, 'name' | 'command'>): Plan {
-  const { name } = origin;
+export function planRun(matrix: Matrix, { name, command }: Pick<Plan, 'name' | 'command'>): Plan {
+  if (matrix.level === 'ticketing')
+    throw new CommandError('The lab measures the broker. Use seatlog load for a sale, as in seatlog load on-sale.');
   const level = levelOf(matrix.level);
+  checkNames('figure', matrix.figures, [...figureNames, ...level.figures]);
+  checkNames('threshold', Object.keys(matrix.thresholds), thresholdNames(level));
+  const seed = matrix.seed ?? randomInt(SEED_RANGE);
+  return createPlan(matrix, level, externalServices(), { ...originOf(name, command), seed });
+}
+
+export function originOf(name: string, command: string): Omit<Origin, 'seed'> {
   if (!/^\w[\w.-]{0,59}$/.test(name)) {
     throw new CommandError(
       `"${name}" cannot be the name of a run. Use --name with up to 60 letters, digits and dashes.`,
     );
   }
-  checkNames('figure', matrix.figures, [...figureNames, ...level.figures]);
-  checkNames('threshold', Object.keys(matrix.thresholds), thresholdNames(level));
   const createdAt = new Date().toISOString();
   const run = `${createdAt.slice(0, 19).replace('T', '-').replaceAll(':', '')}-${name}`;
-  const seed = matrix.seed ?? randomInt(SEED_RANGE);
-  return createPlan(matrix, level, externalServices(), { ...origin, run, createdAt, seed, fingerprint: fingerprint() });
+  return { run, name, command, createdAt, fingerprint: fingerprint() };
 }
 
 /** Loads its code on demand, because most commands of the lab do not need the trials of a sale. */

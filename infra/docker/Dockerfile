@@ -78,6 +78,7 @@ COPY --from=tools-packages /app ./
 COPY libs libs
 COPY load-tests load-tests
 COPY examples/events examples/events
+COPY examples/studies examples/studies
 COPY apps apps
 COPY --from=programs /app/apps/reservation-worker apps/reservation-worker
 COPY infra/docker/seatlog.mjs infra/docker/restore.mjs infra/docker/

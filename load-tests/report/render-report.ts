@@ -1,10 +1,11 @@
-import type { Run } from '../engine/run-folder/attempt.ts';
-import { jsonLines } from '../engine/run-folder/run-folder.ts';
+import { jsonLines, type StoredRun } from '../engine/run-folder/run-folder.ts';
 import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
 import type { Comparison } from './compare-runs.ts';
 import { csvReport } from './data-reports.ts';
 import { resultCsv, resultJson } from './load/data.ts';
-import { loadResultOf } from './load/result.ts';
+import { type LoadResult, loadResultOf } from './load/result.ts';
+import { type StudyResult, studyResultOf } from './load/study-result.ts';
+import { markdownStudyReport, studyCsv } from './load/study-formats.ts';
 import { markdownLoadReport } from './load/text.ts';
 import type { Markup } from './markup.ts';
 import { markdownReport } from './text-reports.ts';
@@ -18,22 +19,38 @@ const MAX_CHART_NAME_LENGTH = 120;
 const labPages = () => import('./html-report.ts');
 const loadPages = () => import('./load/html.ts');
 
+type Files = Record<string, string>;
+type Formats<Result> = Readonly<Record<ReportFormat, (result: Result) => Files | Promise<Files>>>;
+
+const labFormats: Formats<RunSummary> = {
+  html: async (summary) => filesOf((await labPages()).htmlReport(summary)),
+  md: (summary) => ({ 'report.md': markdownReport(summary) }),
+  csv: (summary) => ({ 'cells.csv': csvReport(summary) }),
+  jsonl: (summary) => ({ 'cells.jsonl': jsonLines(summary.cells) }),
+};
+
+const loadFormats: Formats<LoadResult> = {
+  html: async (result) => filesOf((await loadPages()).htmlLoadReport(result)),
+  md: (result) => ({ 'report.md': markdownLoadReport(result) }),
+  csv: (result) => ({ 'result.csv': resultCsv(result) }),
+  jsonl: (result) => ({ 'result.json': `${resultJson(result)}\n` }),
+};
+
+const studyFormats: Formats<StudyResult> = {
+  html: ({ questions: [first] }) => (first?.result ? loadFormats.html(first.result) : {}),
+  md: (study) => ({ 'report.md': markdownStudyReport(study) }),
+  csv: (study) => ({ 'result.csv': studyCsv(study) }),
+  jsonl: (study) => ({ 'result.json': `${resultJson(study)}\n` }),
+};
+
 /** Returns the contents of the files of a format, by their paths in the folder of the run. */
-export async function renderReport(summary: RunSummary, format: ReportFormat): Promise<Record<string, string>> {
-  const result = summary.plan.load && loadResultOf(summary);
-  switch (format) {
-    case 'html':
-      return filesOf(result ? (await loadPages()).htmlLoadReport(result) : (await labPages()).htmlReport(summary));
-    case 'md':
-      return { 'report.md': result ? markdownLoadReport(result) : markdownReport(summary) };
-    case 'csv':
-      return result ? { 'result.csv': resultCsv(result) } : { 'cells.csv': csvReport(summary) };
-    case 'jsonl':
-      return result ? { 'result.json': `${resultJson(result)}\n` } : { 'cells.jsonl': jsonLines(summary.cells) };
-  }
+export async function renderReport(run: StoredRun, format: ReportFormat, options: SummaryOptions = {}): Promise<Files> {
+  if (run.questions !== undefined) return studyFormats[format](studyResultOf(run));
+  if (run.plan.load !== undefined) return loadFormats[format](loadResultOf(run));
+  return labFormats[format](summarizeRun(run, options));
 }
 
-function filesOf({ markup, charts = [] }: Markup): Record<string, string> {
+function filesOf({ markup, charts = [] }: Markup): Files {
   const nameOf = (title: string): string =>
     title
       .toLowerCase()
@@ -51,12 +68,12 @@ export async function renderComparison(comparison: Comparison): Promise<string> 
 
 /** Writes all formats by default, and returns the paths of the files in the folder. */
 export async function writeReports(
-  folder: { read(): Run; write(file: string, text: string): void },
+  folder: { read(): StoredRun; write(file: string, text: string): void },
   options: SummaryOptions & { readonly formats?: readonly ReportFormat[] | undefined } = {},
 ): Promise<readonly string[]> {
   const { formats = reportFormats } = options;
-  const summary = summarizeRun(folder.read(), options);
-  const rendered = await Promise.all(formats.map((format) => renderReport(summary, format)));
+  const run = folder.read();
+  const rendered = await Promise.all(formats.map((format) => renderReport(run, format, options)));
   const files = rendered.flatMap((ofFormat) => Object.entries(ofFormat));
   for (const [file, content] of files) folder.write(file, content);
   return files.map(([file]) => file);

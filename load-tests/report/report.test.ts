@@ -80,8 +80,7 @@ describe('the HTML report', () => {
 
 it.each(['html', 'md', 'csv'] as const)('shows the speeds of a worthless run in %s only on request', async (format) => {
   const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
-  const render = async (showAnyway: boolean) =>
-    JSON.stringify(await renderReport(summarizeRun(run, { showAnyway }), format));
+  const render = async (showAnyway: boolean) => JSON.stringify(await renderReport(run, format, { showAnyway }));
   expect(await render(false)).not.toContain('7.77');
   expect(await render(true)).toContain('7.77');
 });

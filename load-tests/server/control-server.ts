@@ -1,7 +1,7 @@
 /** An HTTP server through which other programs of the same user control this one. */
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import { CommandError } from '@seatlog/runtime';
+import { CommandError, InputError, OperationError } from '@seatlog/runtime';
 import { parseBodies } from '@seatlog/service/request-body';
 import { type FastifyError, fastify } from 'fastify';
 import { prettifyError, ZodError } from 'zod';
@@ -38,9 +38,9 @@ export class ControlServer implements AsyncDisposable {
     });
     this.routes.setErrorHandler((error: FastifyError, _, reply) => {
       if (error instanceof ZodError) return reply.code(400).send({ detail: prettifyError(error) });
-      return reply
-        .code(error instanceof CommandError ? 400 : (error.statusCode ?? 500))
-        .send({ detail: error.message });
+      if (error instanceof OperationError) return reply.code(400).send({ detail: `${error.message}; ${error.hint}` });
+      const isRefusal = error instanceof CommandError || error instanceof InputError;
+      return reply.code(isRefusal ? 400 : (error.statusCode ?? 500)).send({ detail: error.message });
     });
   }
 

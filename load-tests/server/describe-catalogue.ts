@@ -9,16 +9,20 @@ import {
   settingDefinitions,
   type SettingName,
 } from '../engine/plan/settings.ts';
-import { levelOf } from '../lab.ts';
+import { levelOf, originOf } from '../lab.ts';
 import { namedFaultTraits } from '../levels/faults/index.ts';
 import { processFaults } from '../levels/sale/faults/sale-faults.ts';
 import { faultLabel } from '../report/labels.ts';
+import { planLoad } from '../study/plan-load.ts';
+import { listStudies } from '../study/study-file.ts';
+import { SALE_SETTINGS } from './plan-request.ts';
 
 /** Describes the settings from the definitions that validate them, so that forms need no list of their own. */
 export function describeCatalogue(): Omit<LabCatalogue, 'stopsDemo'> {
   const experiments = listExperiments().map(describeExperiment);
   return {
     experiments,
+    studies: listStudies().map(({ name, question }) => ({ name, question: question ?? name })),
     replays: Object.values(replays).map(({ name, title }) => ({ name, question: title })),
     settings: Object.fromEntries(levels.map((level) => [level, settingsOf(level, experiments)])),
   };
@@ -39,10 +43,12 @@ function describeExperiment({ name, question, matrix }: ExperimentFile): LabExpe
 
 function settingsOf(level: LevelName, experiments: readonly LabExperiment[]): readonly LabSetting[] {
   const examples = experiments.filter(({ values }) => values['level']?.[0] === level);
+  const isSale = level === 'ticketing';
+  const defaults = isSale ? planLoad({ rate: '50' }, originOf('load', '')).cells[0]?.settings : levelOf(level).defaults;
   return Object.entries<SettingDefinition>(settingDefinitions)
-    .filter(([, definition]) => definition.levels.includes(level))
+    .filter(([name, { levels }]) => (isSale ? SALE_SETTINGS.some((one) => one === name) : levels.includes(level)))
     .map(([name, definition]) => {
-      const initial = String(levelOf(level).defaults[name as SettingName] ?? definition.default);
+      const initial = String(defaults?.[name as SettingName] ?? definition.default);
       return {
         name,
         description: definition.description,

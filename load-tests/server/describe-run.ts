@@ -21,6 +21,7 @@ export function describePlan(plan: Plan): LabPlan {
     attempts: order.length,
     estimatedSeconds,
     notes,
+    file: plan.load?.file ?? null,
   };
 }
 
@@ -28,6 +29,7 @@ export function describePlan(plan: Plan): LabPlan {
 export function describeRun(folder: RunFolder, state: RunState): LabRun {
   const plan = folder.plan();
   const events = folder.events();
+  const current = folder.questions().findLast((question) => question.events().length > 0) ?? folder;
   const hasFailed = state === 'failed' || (state === 'interrupted' && events.at(-1)?.type !== 'ended');
   const messages = [...events.map(messageOf), hasFailed ? errorOutputOf(folder) : ''].filter(
     (message) => message !== '',
@@ -37,7 +39,7 @@ export function describeRun(folder: RunFolder, state: RunState): LabRun {
     state,
     level: plan.level,
     finishedAttempts: events.filter(({ type }) => type === 'attempt-ended').length,
-    attempt: latestAttempt(plan, events),
+    attempt: latestAttempt(current.plan(), current.events()),
     messages: messages.slice(-MAX_MESSAGES),
   };
 }

@@ -42,6 +42,21 @@ it('plans a matrix or a changed experiment without starting it, and explains inv
   expect(listRuns()).toEqual([]);
 });
 
+it('plans a study by its name, and a sale from settings that name no file or address', async () => {
+  expect(await post({}, 'dryRun=true&experiment=which-acks')).toMatchObject({
+    attempts: 6,
+    command: 'npx seatlog load which-acks',
+    file: expect.stringContaining('questions:'),
+  });
+  expect(await post({ level: 'ticketing', rate: ['50', '100'], workers: [1, 2] }, 'dryRun=true')).toMatchObject({
+    cells: 4,
+    command: "npx seatlog load --rate '50, 100' --workers 1,2",
+  });
+  for (const name of ['target', 'event', 'arrivals', 'data'])
+    expect(await post({ level: 'ticketing', rate: 5, [name]: 'x' })).toMatchObject({ status: 400 });
+  expect(await post({ level: 'ticketing', rate: 0 })).toMatchObject({ status: 400 });
+});
+
 it('starts one run at a time, which a terminal can interrupt', async () => {
   const matrix = { brokers: 1, rate: 10, seconds: 600, repeats: 1 };
   const { id } = await post(matrix);

@@ -6,7 +6,7 @@ import { programFile } from '@seatlog/local-stack';
 import { errorMessage } from '@seatlog/runtime';
 import { ControlError } from './control-server.ts';
 import type { Plan } from '../engine/plan/plan.ts';
-import { RunFolder, type RunState } from '../engine/run-folder/run-folder.ts';
+import { labDirectory, RunFolder, type RunState } from '../engine/run-folder/run-folder.ts';
 import { activeRun } from '../engine/runner/machine-lock.ts';
 
 const MAX_ERROR_LENGTH = 2000;
@@ -27,11 +27,11 @@ export class RunLauncher {
     this.#demo = demo;
   }
 
-  start(plan: Plan): RunFolder {
+  start(plan: Plan, questions?: readonly Plan[]): RunFolder {
     const active = this.#own?.id ?? activeRun()?.run;
     if (active !== undefined)
       throw new ControlError(409, `The run ${active} is using this machine. Wait for it, or stop it.`);
-    const folder = RunFolder.create(plan);
+    const folder = RunFolder.create(plan, labDirectory(), questions);
     const stopping = new AbortController();
     const ended = this.#execute(folder, stopping.signal)
       .catch((error: unknown) => appendFileSync(errorFile(folder), errorMessage(error)))

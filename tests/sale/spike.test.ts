@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import {
   findRun,
   type LoadResult,
-  parseMatrix,
-  planRun,
+  loadResultOf,
+  NO_STUDY,
+  planStudy,
   RunFolder,
   runLab,
-  summarizeRun,
-  terminalReport,
   ticketingLevel,
 } from '@seatlog/load-tests';
 import { expect, it } from 'vitest';
@@ -46,10 +45,10 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
 it('negative control: without its guards and the unique index, a seat is sold twice', async ({ signal }) => {
   isolateLab();
   // With one connection, each buyer arrives after the previous sale, however slow the machine is.
-  const load = { profile: 'hot-seat', connections: 1, rate: 10, seconds: 3, 'warm-up': 0 };
-  const matrix = parseMatrix({ level: 'ticketing', guards: 'none', brokers: 1, repeats: 1, ...load });
-  const folder = RunFolder.create(planRun(matrix, { name: 'control', command: '' }));
+  const load = { guards: 'none', profile: 'hot-seat', connections: '1', rate: '10', seconds: '3', 'warm-up': '0' };
+  const overrides = Object.entries(load).map(([name, value]) => ({ name: name as keyof typeof load, value }));
+  const folder = RunFolder.create(planStudy(NO_STUDY, { overrides, command: '' }).plan);
   await runLab(folder, { signal, onEvent: () => undefined, level: ticketingLevel({ build: false }) });
-  const run = folder.read();
-  expect(terminalReport(summarizeRun(run)), run.attempts[0]?.why).toContain('1 seat was sold twice.');
+  const { orders, verdict } = loadResultOf(folder.read());
+  expect(orders.soldTwice, verdict.join(' ')).toBe(1);
 });

@@ -78,7 +78,11 @@ export async function seatlog(typed: readonly string[], terminal: Terminal): Pro
   const current = withConfigsAsValues(typed);
   const program = createProgram(terminal);
   await using context = new Context(terminal, () => program.opts());
-  await addCommands(program, context, current.includes('lab') || current.includes('completion'));
+  await addCommands(
+    program,
+    context,
+    ['lab', 'completion', '--help-all'].some((arg) => current.includes(arg)),
+  );
   const args = useShortHelp(program, current);
   try {
     if (STANDALONE.has(args[0])) {
@@ -115,7 +119,7 @@ export function createProgram({ stdout, stderr }: Terminal) {
 export async function addCommands(program: CommandUnknownOpts, context: Context, withLab: boolean): Promise<void> {
   addDemoCommand(program, context);
   addEventsCommand(program, context);
-  addLoadCommand(program, context);
+  addLoadCommand(program, context, withLab ? (await import('./load/fault-help.ts')).SALE_FAULT_HELP : '');
   addAuditCommand(program, context);
   addBackupCommands(program, context);
   addRecoverCommand(program, context);

@@ -30,42 +30,35 @@ Examples:
 
 Each command has its own --help. --help-all lists all commands and options.`,
 
-  load: `Usage: seatlog load [options]
-Send buyers to a shop, check the sale, and say where the time went.
+  load: `Usage: seatlog load [options] [study]
+Send buyers to a shop, check the sale, and judge it by your limits.
+A study is a YAML file with these options. seatlog load list shows examples.
 
-Buyers:
-  --fans <n> --seats <n>     rehearse a whole sale; add --dates <n> for a tour
-  --pace <n|find>            the shop's pace in orders per second, or find out
-  --rate <n>                 or only send orders: buyers per second
-  --seconds <n>              the time within which they arrive
-  --crowd                    a spike: each buyer has a connection of their own
-  --find-limit               raise the rate until it is too high
-  --threshold <rule>         fail the test above a limit, such as 'p99Ms<250'
+  --rate <n> --seconds <n>   buyers per second, and for how long
+  --stages <list>            or a rate that changes, as in 2s:0-50,10s:50-5
+  --fans <n> --seats <n>     or rehearse a whole sale, with all its pages
+  --threshold <rule>         a limit, such as 'confirmP99Ms<2s'
+  --target <url> --event <id>  test a running shop, and one of its test events
 
-A temporary shop, in which a list such as 1,2,4 compares its values:
+Otherwise a temporary shop, in which a list such as 1,2,4 compares its values:
   --partitions <n>           partitions of the orders (default: 6)
   --workers <n>              processes that confirm orders (default: 1)
   --key <key>                what selects the partition: seat, section or event
   --acks <acks>              brokers that must have an order: all, 1 or 0
-  --work-per-seat <time>     simulate a slow database, such as 100ms
-  --replica-distance <time>  simulate distant brokers, such as two-regions
+  --work-per-seat <time>     simulate a slow database, such as 40ms
   --fault <name>             a failure during the sale, such as kill-worker@5s
 
-A running shop:
-  --target <url> --event <id>  its address, and one of its test events
-
 Examples:
-  seatlog load --fans 600 --seconds 10 --seats 1000 --mix leaving=0
-  seatlog load --rate 20 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 1,2,4
-  seatlog load compare       (judges the latest two tests)
+  seatlog load on-sale
+  seatlog load --rate 20 --work-per-seat 100ms --workers 4 --partitions 1,2,6
 
---help-all lists all options, and the exit codes.`,
+--help-all lists all options, the faults and the exit codes.`,
 
   'lab run': `Usage: seatlog lab run [options] [experiment]
 Measure an experiment of seatlog lab list, a matrix file, or your own settings.
 
 The run:
-  --level <value>      what is measured, such as broker (default) or ticketing
+  --level <value>      what is measured, such as broker (default) or storage
   --repeats <value>    how often each combination is measured (default: 5)
   --seconds <list>     duration of a measurement (default: 10)
   --dry-run            only show the plan and its duration
@@ -73,12 +66,11 @@ The run:
 Settings, of which all combinations are measured:
   --partitions <list>  partitions of the topic (default: 6)
   --acks <list>        replicas that acknowledge a record: all, 1 or 0
-  --rate <list>        records or buyers per second (default: auto)
+  --rate <list>        records per second (default: auto)
   --fault <list>       what fails, such as none,kill-leader
 
 Examples:
-  seatlog lab run how-many-partitions
-  seatlog lab run which-acks
+  seatlog lab run batching
   seatlog lab run --acks 1,all --fault hold-followers+kill-leader --repeats 1
 
 --help-all lists all settings and faults, and the exit codes.`,

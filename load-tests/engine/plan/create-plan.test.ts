@@ -43,7 +43,7 @@ describe('a plan', () => {
     [{ partitons: 3 }, 'Unknown setting partitons. Did you mean partitions?'],
     [{ acks: [1, 2] }, 'acks must be one of all, 1, 0, not "2"'],
     [{ rate: '' }, 'rate must be'],
-    [{ workers: 2 }, 'Use it with --level ticketing'],
+    [{ workers: 2 }, 'Use it with seatlog load'],
     [{ broker: { 'node.id': '1\nlog.dirs=/' } }, 'printable text'],
     [{ fault: 'kil-leader' }, 'Did you mean kill-leader?'],
     [{ fault: 'slow-followers:20' }, 'not a duration'],

@@ -12,7 +12,7 @@ const MAX_CELLS = 2000;
 const START_SECONDS = 5;
 const CAPACITY_SECONDS = 20;
 
-type Origin = Pick<Plan, 'run' | 'name' | 'command' | 'createdAt' | 'seed' | 'fingerprint'>;
+export type Origin = Pick<Plan, 'run' | 'name' | 'command' | 'createdAt' | 'seed' | 'fingerprint'>;
 
 export function createPlan(matrix: Matrix, level: Level, external: ExternalServices, origin: Origin): Plan {
   const requested = requestedCells(matrix, { ...defaultSettings, ...level.defaults } as Settings);

@@ -1,8 +1,9 @@
 /** Reads matrix files, including the predefined experiments in `load-tests/experiments`. */
 import { readdirSync } from 'node:fs';
 import { join, parse as parsePath } from 'node:path';
-import { CommandError, errorMessage, InputError, quoted, readTextFile } from '@seatlog/runtime';
-import { isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import { CommandError, errorMessage, InputError, readTextFile } from '@seatlog/runtime';
+import { visit } from 'yaml';
+import { parseYaml } from './yaml-file.ts';
 
 const DIRECTORY = join(import.meta.dirname, '..', '..', 'experiments');
 const MAX_FILE_BYTES = 2 ** 20;
@@ -36,38 +37,21 @@ export function readExperiment(file: string): ExperimentFile {
   return { name: runNameOf(file), question: typeof question === 'string' ? question : '', matrix };
 }
 
-/** The name of a run is part of paths and URLs, so `größe (1).yaml` becomes `grosse-1`. */
-function runNameOf(file: string): string {
-  const letters = parsePath(file).name.replaceAll('ß', 'ss').normalize('NFKD').replaceAll(/\p{M}/gu, '');
-  const words = letters.match(/\w[\w.-]*/g) ?? ['matrix'];
-  return words.join('-').slice(0, MAX_NAME_LENGTH);
+export const runNameOf = (file: string): string => slugOf(parsePath(file).name) || 'unnamed';
+
+/** A name is part of paths and URLs, so `größe (1)` becomes `grosse-1`. */
+export function slugOf(text: string): string {
+  const letters = text.replaceAll('ß', 'ss').normalize('NFKD').replaceAll(/\p{M}/gu, '');
+  return (letters.match(/\w[\w.-]*/g) ?? []).join('-').slice(0, MAX_NAME_LENGTH);
 }
 
 /** Numbers that may be `10.000` with a separator of thousands, or the end of `[10,000]`. */
 const AMBIGUOUS = /^(?:[+-]?[1-9]\d{0,2}\.\d{3}|0\d\d)$/;
-const HINT = 'write one setting per line, as in "acks: [1, all]", indent with spaces, and quote text with : or #';
 
 /** A number that YAML would change stays text, so that the parser of its setting decides. */
 export function parseMatrixFile(text: string, file: string): unknown {
-  const lineCounter = new LineCounter();
-  const invalid = (offset: number, problem: string): InputError =>
-    new InputError('INVALID_LINE', `${file}, line ${lineCounter.linePos(offset).line}: ${problem}`, HINT);
-  const plain = text.replaceAll(/\p{Zs}/gu, ' ').replaceAll(/[\u200b\u2060]/g, '');
-  // The library's check of unique keys takes quadratic time.
-  const document = parseDocument(plain, { merge: true, uniqueKeys: false, prettyErrors: false, lineCounter });
-  const [error] = document.errors;
-  if (error?.code === 'MULTIPLE_DOCS') throw invalid(error.pos[0], 'a second document begins');
-  if (error?.code === 'RESOURCE_EXHAUSTION') throw invalid(error.pos[0], 'the file is nested too deeply');
-  if (error !== undefined) throw invalid(error.pos[0], error.message);
+  const { document } = parseYaml(text, file);
   visit(document, {
-    Map(_, map) {
-      const names = new Set<unknown>();
-      for (const { key } of map.items) {
-        if (!isScalar(key)) continue;
-        if (names.has(key.value)) throw invalid(key.range?.[0] ?? 0, `${quoted(String(key.value))} is set twice`);
-        names.add(key.value);
-      }
-    },
     Scalar(_, scalar) {
       const { value, source = '' } = scalar;
       if (typeof value !== 'number') return;

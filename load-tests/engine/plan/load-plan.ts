@@ -11,7 +11,6 @@ import {
   trimSpaces,
 } from '@seatlog/runtime';
 import type { Curve, Stage } from '../generator/arrival-schedule.ts';
-import { FAN_STEPS } from '../run-folder/rehearsal.ts';
 
 export interface Threshold {
   readonly name: string;
@@ -20,28 +19,6 @@ export interface Threshold {
   /** The user did not ask for it, so it is only reported if it is missed. */
   readonly isDefault?: true;
 }
-
-/** Without these, a shop that sells nothing would meet all thresholds on latency and failures. */
-export const STALL_THRESHOLD: Threshold = { name: 'stallMs', operator: '<', limit: 10_000, isDefault: true };
-export const SOLD_OUT_THRESHOLD: Threshold = { name: 'soldOutShare', operator: '<', limit: 0.1, isDefault: true };
-
-/** A rehearsal fails if a fan sees an error or gives up, or if a step is slow. */
-export const FAN_THRESHOLDS: readonly Threshold[] = [
-  { name: 'errorFans', operator: '<=', limit: 0, isDefault: true },
-  { name: 'failedBuyers', operator: '<=', limit: 0, isDefault: true },
-  ...Object.entries(FAN_STEPS).map(
-    ([step, { maxMs }]): Threshold => ({ name: `${step}P99Ms`, operator: '<=', limit: maxMs, isDefault: true }),
-  ),
-];
-
-/** The defaults of a search for the limit. */
-export const SEARCH_THRESHOLDS: readonly Threshold[] = [
-  { name: 'p99Ms', operator: '<', limit: 500 },
-  { name: 'failedShare', operator: '<', limit: 0.01 },
-  // Behind a queue, orders are fast however many buyers come.
-  { name: 'queuedShare', operator: '<', limit: 0.1 },
-  { name: 'failedBuyerShare', operator: '<', limit: 0.01 },
-];
 
 /** A test that is ready later than this after its `startAt` does not start. */
 export const MAX_LATE_START_MS = 60_000;
@@ -68,10 +45,7 @@ export interface LoadPlan {
   readonly findsLimit?: boolean | undefined;
   /** Whether the rehearsal searches for the pace of the queue, and ends when it has found it. */
   readonly findsPace?: boolean | undefined;
-  /** A list goes on with short bursts for at most this long. Without it, the list has only its tests. */
-  readonly compareForMs?: number | undefined;
-  /** The further time that a list gets while a difference still has to show in a fresh shop. */
-  readonly overtimeMs?: number | undefined;
+  /** Only the user's own. Each attempt has its default limits. */
   readonly thresholds: readonly Threshold[];
   /** How long the check from outside waits while no order ends. */
   readonly settleMs: number;

@@ -128,7 +128,7 @@ function parseLists(input: object, level: LevelName): readonly Dimension[] {
 }
 
 const isConfigName = (name: string): name is ConfigName => /^(topic|broker)\.[a-z0-9._]+$/.test(name);
-const isSettingName = (name: string): name is SettingName => Object.hasOwn(settingDefinitions, name);
+export const isSettingName = (name: string): name is SettingName => Object.hasOwn(settingDefinitions, name);
 
 /** Broker configs are written to a properties file, so a value must not contain a line break. */
 const configDefinition = { parse: parseConfigValue, accepts: 'printable text', levels };
@@ -147,7 +147,8 @@ function parseList(name: string, inputs: readonly unknown[], level: LevelName): 
     ? configDefinition
     : settingDefinitions[name];
   if (!definition.levels.includes(level)) {
-    throw new CommandError(`${name} has no effect at the ${level} level. Use it with --level ${definition.levels[0]}.`);
+    const other = definition.levels[0] === 'ticketing' ? 'seatlog load' : `--level ${definition.levels[0]}`;
+    throw new CommandError(`${name} has no effect at the ${level} level. Use it with ${other}.`);
   }
   if (inputs.length === 0) throw new CommandError(`${name} needs at least one value.`);
   const texts = inputs.map((input) => {
@@ -174,10 +175,10 @@ function parseList(name: string, inputs: readonly unknown[], level: LevelName): 
 }
 
 /** Returns an error that suggests the most similar known name. */
-export function unknownName(what: string, name: string, known: readonly string[]): CommandError {
+export function unknownName(what: string, name: string, known: readonly string[], whats = `${what}s`): CommandError {
   const start = name.slice(0, MAX_COMPARED_LENGTH);
   const [nearest = ''] = known.toSorted((a, b) => editDistance(start, a) - editDistance(start, b));
   const isSimilar = editDistance(start, nearest) <= Math.max(start.length, nearest.length) / 2;
-  const hint = isSimilar ? `Did you mean ${nearest}?` : `Available ${what}s: ${known.join(', ')}.`;
+  const hint = isSimilar ? `Did you mean ${nearest}?` : `Available ${whats}: ${known.join(', ')}.`;
   return new CommandError(`Unknown ${what} ${start}. ${hint}`);
 }

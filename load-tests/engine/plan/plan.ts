@@ -52,10 +52,12 @@ export interface Plan {
   readonly fingerprint: Fingerprint;
   /** Only in a run of `seatlog load`. */
   readonly load?: LoadPlan;
+  /** Only in a study with questions: their names. Each has a plan of its own, and this one only sums them up. */
+  readonly questions?: readonly string[];
 }
 
 /** Format version of all files in the folder of a run. */
-export const RUN_VERSION = 2;
+export const RUN_VERSION = 3;
 
 export const planFile = (plan: Plan): string => `${JSON.stringify({ version: RUN_VERSION, ...plan })}\n`;
 

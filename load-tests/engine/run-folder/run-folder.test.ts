@@ -10,14 +10,14 @@ const plan = planRun(parseMatrix({ rate: 100, repeats: 1 }), { name: 'known', co
 
 function createNewerRun(root: string): RunFolder {
   const folder = RunFolder.create({ ...plan, run: '2020-01-01-000000-later' }, root);
-  folder.write('plan.json', '{"version":3}');
+  folder.write('plan.json', '{"version":4}');
   return folder;
 }
 
 describe('the folder of a run', () => {
   it('has a format version', () => {
     const folder = RunFolder.create(plan, folderOfTest());
-    expect(JSON.parse(readFileSync(join(folder.path, 'plan.json'), 'utf8'))).toMatchObject({ version: 2 });
+    expect(JSON.parse(readFileSync(join(folder.path, 'plan.json'), 'utf8'))).toMatchObject({ version: 3 });
     expect(folder.plan()).toEqual(plan);
   });
 
@@ -25,8 +25,8 @@ describe('the folder of a run', () => {
     const root = folderOfTest();
     createNewerRun(root);
     const known = RunFolder.create({ ...plan, run: '2019-01-01-000000-known' }, root);
-    expect(() => findRun('later', root).read()).toThrow('has format version 3');
-    expect(() => findRun('later', root).openEvents()).toThrow('has format version 3');
+    expect(() => findRun('later', root).read()).toThrow('has format version 4');
+    expect(() => findRun('later', root).openEvents()).toThrow('has format version 4');
     expect(findRun('known', root).id).toBe(known.id);
   });
 

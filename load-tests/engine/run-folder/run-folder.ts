@@ -18,6 +18,9 @@ import { defaultSettings } from '../plan/settings.ts';
 import type { Attempt, Capacity, Run } from './attempt.ts';
 import type { LabEvent, LabEventBody } from './events.ts';
 
+/** The study that repeats a load test. */
+export const STUDY_FILE = 'study.yaml';
+const QUESTIONS = 'questions';
 const RUNS_WITH_LOGS = 10;
 /** A file must fit into one string. */
 const MAX_FILE_BYTES = 500 * 2 ** 20;
@@ -32,6 +35,11 @@ export const labDirectory = (): string => callerPath(process.env['SEATLOG_LAB_DI
 export const jsonLines = (values: readonly unknown[]): string =>
   values.map((value) => `${JSON.stringify(value)}\n`).join('');
 
+export interface StoredRun extends Run {
+  /** Only of a study with questions, which have its attempts. */
+  readonly questions?: readonly Run[];
+}
+
 export class RunFolder {
   readonly path: string;
   readonly id: string;
@@ -45,17 +53,21 @@ export class RunFolder {
   }
 
   /** Also deletes the process logs of old runs. */
-  static create(plan: Plan, root = labDirectory()): RunFolder {
+  static create(plan: Plan, root = labDirectory(), questions: readonly Plan[] = []): RunFolder {
     let run = plan.run;
     mkdirSync(root, { recursive: true });
     // Returns undefined if the folder exists, so two load tests that start together cannot get the same one.
     for (let copy = 2; mkdirSync(join(root, run), { recursive: true }) === undefined; copy += 1)
       run = `${plan.run}-${copy}`;
     const folder = new RunFolder(join(root, run));
-    mkdirSync(join(folder.path, 'attempts'), { recursive: true });
+    if (questions.length === 0) mkdirSync(join(folder.path, 'attempts'));
+    for (const one of questions)
+      folder.write(join(QUESTIONS, one.name, 'plan.json'), planFile({ ...one, run: `${run}/${one.name}` }));
+    if (plan.load?.file !== undefined) folder.write(STUDY_FILE, plan.load.file);
     folder.write('plan.json', planFile({ ...plan, run }));
     for (const old of listRuns(root).slice(RUNS_WITH_LOGS)) {
-      if (old.#has('logs') && old.isReadable()) rmSync(join(old.path, 'logs'), { recursive: true, force: true });
+      if (!(old.#has('logs') || old.#has(QUESTIONS)) || !old.isReadable()) continue;
+      for (const { path } of [old, ...old.questions()]) rmSync(join(path, 'logs'), { recursive: true, force: true });
     }
     return folder;
   }
@@ -69,7 +81,13 @@ export class RunFolder {
       throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
     const plan = version === 1 ? fromVersion1(stored) : stored;
     const cells = plan.cells.map((cell) => ({ ...cell, settings: { ...defaultSettings, ...cell.settings } }));
-    return { ...plan, cells };
+    // In versions 1 and 2, a sale can also be a run of the lab.
+    const isSaleOfLab = plan.level === 'ticketing' && plan.load === undefined;
+    return { ...plan, cells, ...(isSaleOfLab && { load: { thresholds: [], settleMs: 0 } }) };
+  }
+
+  questions(): RunFolder[] {
+    return (this.plan().questions ?? []).map((name) => new RunFolder(join(this.path, QUESTIONS, basename(name))));
   }
 
   /** Returns false if `plan` would throw. */
@@ -83,7 +101,7 @@ export class RunFolder {
   }
 
   /** A kept run has all attempts in `attempts.jsonl`. */
-  read(): Run {
+  read(): StoredRun {
     const plan = this.plan();
     const files = this.#has('attempts') ? readdirSync(join(this.path, 'attempts')) : [];
     const single = files.filter((file) => file.endsWith('.json')).map((file) => this.#json(join('attempts', file)));
@@ -92,7 +110,7 @@ export class RunFolder {
       plan,
       attempts: attempts.toSorted((a, b) => a.number - b.number),
       capacities: this.#has('capacities.json') ? (this.#json('capacities.json') as Capacity[]) : [],
-      ...(this.#has('turns.json') && (this.#json('turns.json') as Pick<Run, 'turns' | 'isStopped'>)),
+      ...(plan.questions && { questions: this.questions().map((question) => question.read()) }),
     };
   }
 

@@ -1,15 +1,15 @@
 import type { Run } from '../run-folder/attempt.ts';
-import {
-  cellsWithoutEffect,
-  type LoadOutcome,
-  mainAttempt,
-  outcomeOf,
-  wasInterrupted,
-} from '../statistics/load-figures.ts';
+import { cellsWithoutEffect, type LoadOutcome, outcomeOfRun } from '../statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../statistics/summarize-run.ts';
 
 /** `THRESHOLD` means that all checks have passed, but the run has missed a threshold. */
 export const ExitCode = { OK: 0, UNEXPECTED: 1, NO_RESULT: 2, NOISY: 3, THRESHOLD: 99, INTERRUPTED: 130 } as const;
+
+/** Damage counts most, and an answer that is missing more than one that misses a limit. */
+export function worstExitCode(codes: readonly number[]): number {
+  const { UNEXPECTED, INTERRUPTED, NO_RESULT, NOISY, THRESHOLD, OK } = ExitCode;
+  return [UNEXPECTED, INTERRUPTED, NO_RESULT, NOISY, THRESHOLD].find((code) => codes.includes(code)) ?? OK;
+}
 
 export function exitCodeOf(summary: RunSummary): number {
   const { plan, attempts, cells, grade } = summary;
@@ -33,11 +33,4 @@ const loadExitCodes: Readonly<Record<LoadOutcome, number>> = {
   interrupted: ExitCode.INTERRUPTED,
 };
 
-/** Every repeat must pass. */
-export function loadExitCode(summary: Run): number {
-  const { load } = summary.plan;
-  const attempt = mainAttempt(summary);
-  if (load === undefined || attempt === undefined) return ExitCode.NO_RESULT;
-  const outcome = outcomeOf(load, attempt);
-  return loadExitCodes[outcome === 'passed' && wasInterrupted(summary) ? 'interrupted' : outcome];
-}
+export const loadExitCode = (run: Run): number => loadExitCodes[outcomeOfRun(run)];

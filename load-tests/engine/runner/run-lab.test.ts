@@ -11,8 +11,7 @@ import { parseMatrix } from '../plan/matrix.ts';
 import type { Settings } from '../plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../run-folder/attempt.ts';
 import { RunFolder } from '../run-folder/run-folder.ts';
-import { compareValues } from '../statistics/compare-values.ts';
-import { outcome, syntheticList } from '../testing/synthetic-run.ts';
+import { outcome } from '../testing/synthetic-run.ts';
 import type { Expectation } from '../verdict.ts';
 import { findCapacity, warmUp } from './load-steps.ts';
 import { activeRun, lockMachine } from './machine-lock.ts';
@@ -50,7 +49,7 @@ function run(
   return runLab(folder, {
     signal: new AbortController().signal,
     onEvent: () => undefined,
-    level: { ...brokerLevel, takesTurns: () => true, createSubject: () => ({ prepare: start }) },
+    level: { ...brokerLevel, createSubject: () => ({ prepare: start }) },
     ...options,
   });
 }
@@ -108,34 +107,6 @@ describe('the runner', () => {
     expect(folder.read().attempts.map(({ fingerprint }) => fingerprint !== undefined)).toEqual([false, true, true]);
     expect(folder.events().at(-1)).toMatchObject({ type: 'ended', seq: folder.events().length });
   });
-
-  it.each([
-    [Infinity, 0, 'better', [7, 7]],
-    [2, 130, 'undecided', [1, 0]],
-    [14, 130, 'undecided', [7, 0]],
-    [30, 130, 'undecided', [7, 7]],
-  ] as const)(
-    'gives a winner fresh shops; Ctrl-C in step %d exits with %d',
-    async (last, code, answer, [first, second]) => {
-      const { plan } = syntheticList({ partitions: [1, 2], rate: [100] });
-      const folder = RunFolder.create(plan, join(createRun({}).path, '..'));
-      const [stop, steps] = [new AbortController(), [] as string[]];
-      const trial = ({ partitions }: Settings): Partial<Trial> => ({
-        async takeTurn() {
-          if (steps.push(`${partitions}`) === last) stop.abort();
-          return sleep(1, { ratePerSecond: 100 * partitions });
-        },
-        [Symbol.asyncDispose]: async () => void steps.push('stop'),
-      });
-      expect(await run(folder, trial, { signal: stop.signal })).toBe(code);
-      expect(steps.join(' ')).toBe(
-        `${'1 2 '.repeat(first)}stop stop${second > 0 ? ` ${'2 1 '.repeat(second)}stop stop` : ''}`,
-      );
-      expect(compareValues(folder.read())[0]?.changes.find(({ name }) => name === 'ratePerSecond')?.answer).toBe(
-        answer,
-      );
-    },
-  );
 
   it('lets a second run wait until the machine is free', async () => {
     const second = createRun({});

@@ -10,19 +10,17 @@ import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
 import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
-import { planTurns } from '../plan/turn-plan.ts';
-import type { Attempt, Capacity, CapacityStep, Run, Turn } from '../run-folder/attempt.ts';
+import type { Attempt, Capacity, CapacityStep, Run } from '../run-folder/attempt.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import { attemptName, type RunFolder } from '../run-folder/run-folder.ts';
 import { ackedPerSecond } from '../statistics/attempt-figures.ts';
 import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
-import { commonRate, findCapacity, warmUp } from './load-steps.ts';
+import { commonRate, findCapacity } from './load-steps.ts';
 import { lockFolder, lockMachine } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
 import type { Level, Subject, Trial } from './subject.ts';
-import { takeTurns } from './take-turns.ts';
 
 const MAX_CONSECUTIVE_FAILURES = 3;
 const CAPACITY_STEP_SECONDS = 2;
@@ -38,6 +36,8 @@ export interface RunOptions {
   /** Keeps the data of the processes in a subfolder of this folder. Default: it is deleted. */
   readonly keepDataIn?: string;
   readonly level: Level;
+  /** The id of the study, if the run is one of its questions. */
+  readonly study?: string;
   /** Called after each round and at the end, with the attempts so far in the folder. */
   readonly writeReports: (folder: RunFolder) => Promise<unknown>;
 }
@@ -58,13 +58,7 @@ class Runner {
   readonly #otherFingerprint: Fingerprint | null;
   readonly #appendEvent: (body: LabEventBody) => LabEvent;
   readonly #abandoning = new AbortController();
-  /** By their data directories. There is only one, unless the cells take turns. */
-  readonly #subjects = new Map<string, Subject>();
-  /** The trials that stay open for their turns, by cell. */
-  readonly #warmTrials = new Map<string, Trial>();
-  readonly #takesTurns: boolean;
-  #startedAt = 0;
-  #replacements = 0;
+  #subject: Subject | null = null;
   #isSelling = false;
   #hasEnded = false;
 
@@ -80,11 +74,11 @@ class Runner {
     this.#folder = folder;
     this.#options = options;
     this.#plan = plan;
-    this.#takesTurns = plan.load?.compareForMs !== undefined && attempts.length === 0;
     this.#attempts = [...attempts];
     this.#capacities = [...capacities];
+    const keptName = [options.study, folder.id, 'data'].filter(Boolean).join('-');
     this.#dataDirectory =
-      options.keepDataIn === undefined ? join(folder.path, 'data') : join(options.keepDataIn, `${folder.id}-data`);
+      options.keepDataIn === undefined ? join(folder.path, 'data') : join(options.keepDataIn, keptName);
     this.#appendEvent = folder.openEvents();
   }
 
@@ -120,58 +114,14 @@ class Runner {
 
   async #measureAll(): Promise<void> {
     const onWait = (message: string): void => this.#emit({ type: 'progress', message });
+    const { signal, study = this.#folder.id } = this.#options;
     // A load test of a running shop does not lock the machine, so that shards can share one.
-    using _lock = this.#plan.load?.target ? null : await lockMachine(this.#folder.id, this.#options.signal, onWait);
-    this.#startedAt = performance.now();
-    for (const directory of new Set(this.#plan.cells.map(({ cell }) => this.#directoryOf(cell)))) {
-      await endOrphans(directory);
-      wipeDataDirectory(directory);
-    }
-    await using _subjects = { [Symbol.asyncDispose]: () => this.#stopSubjects() };
+    using _lock = this.#plan.load?.target ? null : await lockMachine(study, signal, onWait);
+    await endOrphans(this.#dataDirectory);
+    wipeDataDirectory(this.#dataDirectory);
+    await using _subject = { [Symbol.asyncDispose]: () => this.#stopSubject() };
     await this.#findCapacities();
     await this.#measureRounds();
-    if (!this.#takesTurns) return;
-    try {
-      await this.#takeTurns();
-    } finally {
-      if (this.#options.signal.aborted)
-        this.#folder.write('turns.json', JSON.stringify({ turns: this.#folder.read().turns, isStopped: true }));
-    }
-  }
-
-  #takeTurns(): Promise<void> {
-    const run = this.#folder.read();
-    const turnPlan = planTurns(run.attempts);
-    const save = (turns: readonly Turn[], message: string): void => {
-      this.#folder.write('turns.json', JSON.stringify({ turns }));
-      this.#emit({ type: 'progress', message });
-    };
-    return takeTurns(run, {
-      elapsedMs: () => Math.round(performance.now() - this.#startedAt),
-      takeTurn: (cell) => {
-        this.#options.signal.throwIfAborted();
-        const turn = this.#warmTrials.get(cell)?.takeTurn?.(turnPlan);
-        if (turn === undefined) throw new Error(`${cell} has no trial that can take a turn`);
-        return abortable(turn, this.#options.signal);
-      },
-      replaceShops: (cells) => this.#replaceShops(cells),
-      onWarmUp: (turns) => save(turns, 'warming the shops up for their bursts'),
-      onRound: (turns) => save(turns, `burst ${turns.at(-1)?.round} of each value`),
-    });
-  }
-
-  /** Starts one shop after the other, because a small machine cannot start several within their deadlines. */
-  async #replaceShops(cells: readonly string[]): Promise<void> {
-    await this.#stopSubjects();
-    this.#replacements += 1;
-    for (const cell of cells) {
-      this.#emit({ type: 'progress', message: `starting a fresh shop for ${cell}, because one shop can be lucky` });
-      const settings = this.#settingsOf({ cell });
-      await this.#withTrial(cell, settings, this.#plan.seed + this.#replacements, async (trial) => {
-        const offerSecond = trial.offer?.bind(trial, Number(settings.rate), 1, 'warm-up');
-        if (offerSecond !== undefined) await warmUp(offerSecond, settings['warm-up'], false);
-      });
-    }
   }
 
   async #findCapacities(): Promise<void> {
@@ -179,7 +129,7 @@ class Runner {
       const [first] = group;
       if (first === undefined || this.#capacities.some(({ cell }) => cell === first.cell)) continue;
       const settings = { ...first.settings, fault: 'none' };
-      const capacity = await this.#withTrial(first.cell, settings, this.#plan.seed, (trial) => {
+      const capacity = await this.#withTrial(settings, this.#plan.seed, (trial) => {
         const offer = (rate: number): Promise<CapacityStep> => {
           if (trial.offer === undefined) throw new CommandError('This level needs a number as its --rate.');
           this.#emit({ type: 'progress', message: `finding the capacity of ${first.cell}: ${rate}/s` });
@@ -213,7 +163,7 @@ class Runner {
       failures = attempt.status === 'failed' ? failures + 1 : 0;
       if (failures === MAX_CONSECUTIVE_FAILURES)
         throw new CommandError(`${failures} attempts in a row failed: ${attempt.why}`);
-      if (failures > 0 || attempt.violations.length > 0) await this.#stopSubjects();
+      if (failures > 0 || attempt.violations.length > 0) await this.#stopSubject();
       if (this.#remaining()[0]?.round !== planned.round) {
         await this.#options.writeReports(this.#folder);
         this.#emit({ type: 'round-ended', round: planned.round });
@@ -241,7 +191,7 @@ class Runner {
       });
     // All cells of a round get the same requests and the same random faults.
     const seed = this.#plan.seed + planned.round - 1;
-    const result = await this.#withTrial(planned.cell, settings, seed, measure).catch((error: unknown) => {
+    const result = await this.#withTrial(settings, seed, measure).catch((error: unknown) => {
       if (this.#options.signal.aborted || error instanceof CommandError) throw error;
       const cause: unknown = error instanceof SuppressedError ? error.suppressed : error;
       const [logs, keptLogs] = this.#logFolders({ ...planned, number });
@@ -254,7 +204,7 @@ class Runner {
 
   /** Where the processes write their logs, and where those of a failed attempt are kept after the run. */
   #logFolders(attempt: PlannedAttempt & Pick<Attempt, 'number'>): [string, string] {
-    return [join(this.#directoryOf(attempt.cell), 'logs'), join(this.#folder.path, 'logs', attemptName(attempt))];
+    return [join(this.#dataDirectory, 'logs'), join(this.#folder.path, 'logs', attemptName(attempt))];
   }
 
   #record(attempt: Attempt): void {
@@ -281,57 +231,31 @@ class Runner {
     });
   }
 
-  async #withTrial<Result>(
-    cell: string,
-    settings: Settings,
-    seed: number,
-    use: (trial: Trial) => Promise<Result>,
-  ): Promise<Result> {
+  async #withTrial<Result>(settings: Settings, seed: number, use: (trial: Trial) => Promise<Result>): Promise<Result> {
     const { signal } = this.#abandoning;
     this.#options.signal.throwIfAborted();
-    const dataDirectory = this.#directoryOf(cell);
-    const subject =
-      this.#subjects.get(dataDirectory) ??
-      this.#options.level.createSubject({
-        plan: this.#plan,
-        runDirectory: this.#folder.path,
-        dataDirectory,
-        external: externalServices(),
-        signal,
-        stopSignal: this.#options.signal,
-        onProgress: (message, phase) => this.#emit({ type: 'progress', message, ...(phase && { phase }) }),
-      });
-    this.#subjects.set(dataDirectory, subject);
-    if (subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(dataDirectory);
-    const trial = await subject.prepare(settings, seed);
-    if (this.#takesTurns) this.#warmTrials.set(cell, trial);
-    await using _trial = this.#takesTurns ? null : trial;
+    const dataDirectory = this.#dataDirectory;
+    this.#subject ??= this.#options.level.createSubject({
+      plan: this.#plan,
+      runDirectory: this.#folder.path,
+      dataDirectory,
+      external: externalServices(),
+      signal,
+      stopSignal: this.#options.signal,
+      onProgress: (message, phase) => this.#emit({ type: 'progress', message, ...(phase && { phase }) }),
+    });
+    if (this.#subject[Symbol.asyncDispose] === undefined) wipeDataDirectory(dataDirectory);
+    await using trial = await this.#subject.prepare(settings, seed);
     if (trial.open !== undefined) await abortable(trial.open(), signal);
     return await abortable(use(trial), signal);
   }
 
-  #directoryOf(cell: string): string {
-    const { cells } = this.#plan;
-    const index = this.#takesTurns
-      ? this.#replacements * cells.length + cells.findIndex((one) => one.cell === cell)
-      : 0;
-    return index === 0 ? this.#dataDirectory : `${this.#dataDirectory}-${index + 1}`;
-  }
-
-  /** Stops the trials first. A failure to stop one thing does not leave the others running. */
-  async #stopSubjects(): Promise<void> {
-    await using stopping = new AsyncDisposableStack();
-    for (const [directory, subject] of this.#subjects)
-      stopping.defer(async () => {
-        await subject[Symbol.asyncDispose]?.();
-        await endOrphans(directory);
-        if (this.#options.keepDataIn === undefined) wipeDataDirectory(directory);
-      });
-    const stops = [...this.#warmTrials.values()].map(async (trial) => trial[Symbol.asyncDispose]());
-    for (const stop of stops) stopping.defer(() => stop);
-    this.#subjects.clear();
-    this.#warmTrials.clear();
-    await Promise.allSettled(stops);
+  async #stopSubject(): Promise<void> {
+    const subject = this.#subject;
+    this.#subject = null;
+    await subject?.[Symbol.asyncDispose]?.();
+    await endOrphans(this.#dataDirectory);
+    if (this.#options.keepDataIn === undefined) wipeDataDirectory(this.#dataDirectory);
   }
 
   #remaining(): readonly PlannedAttempt[] {

@@ -109,14 +109,12 @@ export function syntheticRun(
   return { plan, attempts, capacities: [] };
 }
 
-/** A load test with a list, after the first test of each value. It has the default time limit of a test of 8 s. */
+/** A load test with a list. */
 export function syntheticList(...[matrix, measure]: Parameters<typeof syntheticRun>): Run {
   const { plan, attempts } = syntheticRun(matrix, measure, 1);
   const load = {
     thresholds: [],
     settleMs: 0,
-    compareForMs: 83_000 * plan.cells.length,
-    overtimeMs: 65_000 * plan.cells.length,
   };
   const order = plan.order.filter(({ twin }) => !twin);
   return {

@@ -12,7 +12,7 @@ describe('seatlog lab', () => {
   it.each([
     ['--help', 'seatlog lab run --partitions'],
     ['list', 'acks-and-death'],
-    ['list', 'Begin with one of these, as in seatlog lab run which-acks:\n  how-many-partitions'],
+    ['list', 'Begin with one of these, as in seatlog lab run acks-and-death:\n  acks-and-death'],
     ['scenario --help', 'stopped-follower'],
     ['run --help-all', 'slow-followers:20ms'],
     [
@@ -29,6 +29,8 @@ describe('seatlog lab', () => {
   it.each([
     ['rnu', 'Did you mean run?'],
     ['run acks-and-deaths', 'Did you mean acks-and-death?'],
+    ['run which-acks', 'Use seatlog load which-acks.'],
+    ['run --level ticketing', 'Use seatlog load for a sale'],
     ['run --akcs 1', 'Did you mean --acks?'],
     ['report --format pdf', 'Unknown format pdf'],
     ['run missing.yaml', 'Cannot read'],

@@ -8,7 +8,7 @@ import { addRunCommands } from './run-command.ts';
 import { addScenarioCommand } from './scenario-command.ts';
 
 const LATEST_RUNS = 5;
-const FIRST_EXPERIMENTS = ['how-many-partitions', 'which-acks', 'slow-provider', 'oversell'];
+const FIRST_EXPERIMENTS = ['acks-and-death', 'batching', 'partitions', 'why-fast'];
 
 const EXAMPLES = `
 Examples:
@@ -45,7 +45,7 @@ function experimentList(): string {
       .filter(({ name }) => FIRST_EXPERIMENTS.includes(name) === isFirst)
       .map(({ name, question }) => `  ${name.padEnd(21)}${question}\n`)
       .join('');
-  return `Begin with one of these, as in seatlog lab run which-acks:\n${lines(true)}\nFurther experiments:\n${lines(false)}`;
+  return `Begin with one of these, as in seatlog lab run acks-and-death:\n${lines(true)}\nFurther experiments:\n${lines(false)}\nseatlog load list has the studies of a sale.\n`;
 }
 
 function runList(title: string, runs: readonly RunFolder[]): string {

@@ -7,11 +7,13 @@ import {
   compareRuns,
   findRun,
   keptFiles,
+  loadResultOf,
   markdownText,
   pageWithFigures,
   renderComparison,
   reportFormats,
   RunFolder,
+  studyResultOf,
   summarizeRun,
   terminalComparison,
   terminalReport,
@@ -20,6 +22,7 @@ import {
 } from '@seatlog/load-tests';
 import { CommandError, readTextFile, terminalText, trimSpaces } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
+import { terminalResult } from '../load/print-result.ts';
 
 const RUN = 'last, last~1, a name, an id from seatlog lab list, or the path of a folder';
 const SHOW_ANYWAY = 'include the speeds of a run that is too noisy to compare';
@@ -31,8 +34,11 @@ export function addReportCommands(lab: CommandUnknownOpts, { print }: Context): 
     .argument('[run]', `${RUN} (default: last)`)
     .option('--show-anyway', SHOW_ANYWAY)
     .action((name, { showAnyway = false }) => {
-      const summary = summarizeRun(findRun(name).read(), { showAnyway });
-      print(`${summary.plan.run}: ${terminalText(summary.plan.command)}\n\n${terminalReport(summary)}\n`);
+      const run = findRun(name).read();
+      const report = run.plan.load
+        ? terminalResult(run.questions ? studyResultOf(run) : loadResultOf(run))
+        : terminalReport(summarizeRun(run, { showAnyway }));
+      print(`${run.plan.run}: ${terminalText(run.plan.command)}\n\n${report}\n`);
     });
 
   lab
@@ -57,7 +63,7 @@ export function addReportCommands(lab: CommandUnknownOpts, { print }: Context): 
     .action(async (before, after, { anyway = false }) => {
       if (before !== undefined && after === undefined) throw new CommandError('Name two runs, or none.');
       const folder = findRun(after);
-      const comparison = compareRuns(findRun(before ?? 'last~1').read(), folder.read(), { anyway });
+      const comparison = compareRuns(runOfLab(before ?? 'last~1'), runOfLab(after), { anyway });
       folder.write('comparison.html', await renderComparison(comparison));
       print(`${terminalComparison(comparison)}\n\nReport: ${join(folder.path, 'comparison.html')}\n`);
     });
@@ -70,6 +76,12 @@ export function addReportCommands(lab: CommandUnknownOpts, { print }: Context): 
     .action((name, path) => print(keep(name, path)));
 }
 
+function runOfLab(name: string | undefined): ReturnType<RunFolder['read']> {
+  const run = findRun(name).read();
+  if (run.plan.load === undefined) return run;
+  throw new CommandError(`${run.plan.run} is a load test of a sale. Use seatlog load compare, or seatlog lab report.`);
+}
+
 function reportFormat(text: string): (typeof reportFormats)[number] {
   const format = reportFormats.find((known) => known === text);
   if (format === undefined) throw unknownName('format', text, reportFormats);
@@ -77,7 +89,7 @@ function reportFormat(text: string): (typeof reportFormats)[number] {
 }
 
 function keep(name: string, path: string): string {
-  const run = findRun(name).read();
+  const run = runOfLab(name);
   const target = new RunFolder(callerPath(path.replace(/\.md$/, '')));
   if (run.attempts.length === 0) throw new CommandError(`${run.plan.run} has no attempts yet. Resume it first.`);
   if (existsSync(join(target.path, 'attempts')))

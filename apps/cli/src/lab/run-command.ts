@@ -11,6 +11,7 @@ import {
   latestFitness,
   listExperiments,
   listRuns,
+  listStudies,
   parseMatrix,
   type Plan,
   planRun,
@@ -18,21 +19,22 @@ import {
   RunFolder,
   runLab,
   simulatedIn,
+  STUDY_FILE,
   summarizeRun,
   terminalReport,
   unknownName,
+  worstExitCode,
 } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
+import { shownPath } from '../load/print-result.ts';
 import { LiveView } from './live-view.ts';
 import { dryRunText, planText } from './plan-text.ts';
 import { addMatrixOptions } from './run-options.ts';
 
 const MAX_UNCONFIRMED_CELLS = 60;
 const MAX_UNCONFIRMED_SECONDS = 3600;
-/** With --all, the first of these codes that any run has is the result. */
-const FAILURE_CODES = [ExitCode.NO_RESULT, ExitCode.UNEXPECTED, ExitCode.NOISY, ExitCode.THRESHOLD];
 
 const JSON_EVENTS = 'write events to stdout, and everything else to stderr';
 
@@ -72,9 +74,10 @@ export function addRunCommands(lab: CommandUnknownOpts, context: Context): void 
     .option('--json', JSON_EVENTS)
     .allowExcessArguments()
     .action(async (name, options) => {
-      const folder = (name === undefined ? listRuns() : [findRun(name)]).find((one) => one.state() !== 'finished');
+      const runs = name === undefined ? listRuns().filter((one) => one.plan().load === undefined) : [findRun(name)];
+      const folder = runs.find((one) => one.state() !== 'finished');
       if (folder === undefined) throw new CommandError('There is nothing to resume. Start a run with seatlog lab run.');
-      context.exitCode = await execute(context, folder, options);
+      context.exitCode = await (folder.plan().load ? executeLoad : execute)(context, folder, options);
     });
 }
 
@@ -104,7 +107,7 @@ async function runAll(context: Context, request: RunRequest): Promise<number> {
     if (context.terminal.signal.aborted) return ExitCode.INTERRUPTED;
     codes.push(code);
   }
-  return FAILURE_CODES.find((code) => codes.includes(code)) ?? ExitCode.OK;
+  return worstExitCode(codes);
 }
 
 function planOf(context: Context, { source, name, overrides, args }: RunRequest): Plan {
@@ -126,11 +129,20 @@ function findExperiment(source: string): ExperimentFile {
   const predefined = experiments.find(({ name }) => name === source);
   if (predefined !== undefined) return predefined;
   if (/[./]/.test(source) || existsSync(callerPath(source))) return readExperiment(callerPath(source));
+  if (listStudies().some(({ name }) => name === source))
+    throw new CommandError(`${source} is a study of a sale. Use seatlog load ${source}.`);
   throw unknownName(
     'experiment',
     source,
     experiments.map(({ name }) => name),
   );
+}
+
+/** The console plans a load test, and starts it with `lab resume`. One that has started cannot go on. */
+function executeLoad({ terminal: { signal } }: Context, folder: RunFolder): Promise<number> {
+  if (folder.events().length === 0) return runLab(folder, { signal, onEvent: () => undefined });
+  const file = folder.plan().load?.file === undefined ? [] : [shownPath(join(folder.path, STUDY_FILE))];
+  throw new CommandError(`A load test cannot be resumed. Start it again with ${commandLine('load', file)}.`);
 }
 
 async function execute(
@@ -140,7 +152,7 @@ async function execute(
 ): Promise<number> {
   const writeText = json ? (text: string) => stderr.write(text) : write;
   writeText(`${planText(folder.plan())}\n`);
-  const reportFile = join(folder.path, 'report.html');
+  const reportFile = shownPath(join(folder.path, 'report.html'));
   const view = new LiveView(
     writeText,
     reportFile,

@@ -1,10 +1,11 @@
 import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { namedFaultTraits, saleFaultNames, type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
+import { type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
 import { exactKeyValue } from '../arguments.ts';
+import { BROKER_FAULT_ROWS } from '../load/fault-help.ts';
 
 /** Options whose value is not a list. */
 const SINGLE_VALUES = {
-  level: 'what is measured: broker (default), ticketing, drill, replay, storage or derived',
+  level: 'what is measured: broker (default), drill, replay, storage or derived',
   repeats: 'rounds; each round measures every combination once (default: 5)',
   for: 'instead of --repeats: as many rounds as fit into a time such as 15m',
   seed: 'repeat the order and the load of an earlier run',
@@ -12,21 +13,12 @@ const SINGLE_VALUES = {
   asks: 'what the run is about: speed or correctness',
 };
 
-const faultRows = Object.entries(namedFaultTraits).map(
-  ([name, { argument, description }]) =>
-    `  ${(argument === undefined ? name : `${name}:${argument.default}`).padEnd(24)} ${description}`,
-);
-
 const NOTES = `
 Every setting accepts a list, as in --acks 0,1,all, and all combinations are measured. Settings on the command line
 override those in the file.
 
-Faults of brokers, as in --fault none,kill-leader@5s,slow-followers:20ms+kill-leader:
-${faultRows.join('\n')}
-
-Faults with --level ticketing; kill-worker:5 repeats one, and kill:name kills any process:
-  ${saleFaultNames.join(', ')}
-In a sale, hold-followers and hold-follower take a time (default: 1s).
+Faults, as in --fault none,kill-leader@5s,slow-followers:20ms+kill-leader:
+${BROKER_FAULT_ROWS}
 
 Exit code: 0 as expected, 1 a check failed, 2 no result, 3 the machine was too noisy, 99 a threshold
 was missed, 130 interrupted.`;
@@ -53,12 +45,12 @@ export function addMatrixOptions(command: CommandUnknownOpts): Readonly<Record<s
   }
   addList('figures', 'figures that the report shows');
   for (const [name, setting] of Object.entries<SettingDefinition>(settingDefinitions)) {
-    if (name in SINGLE_VALUES) continue;
     const {
       choices,
       description,
       levels: [level],
     } = setting;
+    if (name in SINGLE_VALUES || level === 'ticketing') continue;
     addList(
       name,
       `${description}${choices === undefined ? '' : `: ${choices.join(', ')}`} (default: ${setting.default})`,

@@ -1,11 +1,9 @@
-import { Command } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 import { checkOpenFiles } from './load-checks.ts';
-import { defineLoad } from './load-command.ts';
-import { planLoad } from './plan-load.ts';
+import { planLoadLine } from '../testing/plan-load-line.ts';
 
 function warningsOf(line: string, maxFiles: number): string[] {
-  const plan = planLoad(defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts(), []);
+  const plan = planLoadLine(line);
   const warnings: string[] = [];
   checkOpenFiles(plan, maxFiles, (warning) => warnings.push(warning));
   return warnings;

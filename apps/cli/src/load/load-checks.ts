@@ -1,7 +1,7 @@
 /** What a load test checks before it starts, because it would otherwise fail only after the sale. */
-import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { callerPath, type Plan } from '@seatlog/load-tests';
+import type { Plan } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import { OperationError, UsageError } from '../failures.ts';
 
@@ -12,14 +12,15 @@ import { OperationError, UsageError } from '../failures.ts';
 const MIN_OPEN_FILES = { start: 64, crowd: 1024 };
 const RAISE = 'raise it with `ulimit -n 65536`, which may need root';
 
-/** Leaves the file as it is, because a CI server would take an empty one for a broken result. */
-export function checkJunitFile(name: string | undefined): void {
-  if (name === undefined) return;
-  const file = callerPath(name);
+/** Deletes the file of an earlier run, because a CI server would take it for the result of a run that is refused. */
+export function clearJunitFile(file: string | undefined): void {
+  if (file === undefined) return;
   try {
     mkdirSync(dirname(file), { recursive: true });
-    if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) throw new Error(`${file} is a folder`);
-    accessSync(existsSync(file) ? file : dirname(file), constants.W_OK);
+    const stats = statSync(file, { throwIfNoEntry: false });
+    if (stats?.isDirectory()) throw new Error(`${file} is a folder`);
+    accessSync(stats ? file : dirname(file), constants.W_OK);
+    if (stats?.isFile()) rmSync(file);
   } catch (error) {
     throw new UsageError(`--junit cannot be written: ${errorMessage(error)}`, 'name a file, such as reports/load.xml');
   }

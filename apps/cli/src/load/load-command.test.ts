@@ -1,14 +1,7 @@
 // @module-tag long
-import { Command } from '@commander-js/extra-typings';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
-import { defineLoad } from './load-command.ts';
-import { planLoad } from './plan-load.ts';
-
-function parse(line: string) {
-  const options = defineLoad(new Command()).parse(line.split(' '), { from: 'user' }).opts();
-  return planLoad(options, []);
-}
+import { planLoadLine as parse } from '../testing/plan-load-line.ts';
 
 // Several APIs can be planned only on Linux.
 beforeEach(() => {
@@ -21,14 +14,14 @@ it('refuses a list with several APIs on macOS before its first test', () => {
   expect(() => parse('--rate 5 --seconds 5 --apis 1,2')).toThrow('only on Linux');
 });
 
-it("syncs the shop's records, unless it is told not to or does not start the brokers", () => {
+it("syncs the shop's records, unless it is told not to", () => {
   const durabilityOf = (flags: string) => parse(`--rate 5 --seconds 5${flags}`).cells[0]?.settings.durability;
   expect(durabilityOf('')).toBe('synced');
   expect(durabilityOf(' --no-fsync')).toBe('page-cache');
   expect(() => durabilityOf(' --no-fsync --target http://127.0.0.1:1')).toThrow('--no-fsync cannot be used with');
   vi.stubEnv('BROKERS', '127.0.0.1:1');
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(durabilityOf('')).toBe('page-cache');
+  expect(durabilityOf('')).toBe('synced');
 });
 
 it('a spike is one attempt with the settings of its flags', () => {
@@ -46,7 +39,7 @@ it('a spike is one attempt with the settings of its flags', () => {
 });
 
 it.each([
-  ['load --seconds 5', "required option '--rate"],
+  ['load --seconds 5', 'no option says when the buyers arrive'],
   ['load --rate 5 --think 1s', '--think needs buyers who fill a basket'],
   ['load --rate 5 --min-isr 1 --brokers 1', '--min-isr needs three brokers'],
   ['load --rate 5 --seconds 5 --profile rush', 'one of constant, peak, opening-rush'],
@@ -68,7 +61,11 @@ it.each([
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
   ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
-  ['--rate 5 --seconds 2 --for 1m', '--for needs a list'],
+  ['--rate auto', '--rate must be a number above 0'],
+  ['--fans 5 --think 99999999h', 'from 0ms to 180000ms'],
+  ['--fans 5 --patience 1h', 'from 1s to 300s'],
+  ['--rate 5 --workers 1,2,3 --repeats 67', 'at most 200 tests'],
+  ['on-sael', 'Did you mean on-sale?'],
   ['--rate 5 --seconds 2 --apis 2 --fault kill:booking-api-3@1s', 'booking-api, booking-api-2, outbox-relay'],
   ['--fans 50 --pace fast', '--pace must be find or an integer'],
   ['--fans 50 --pace 50,find', '--pace must be find or an integer'],
@@ -81,7 +78,7 @@ it.each([
   ['--rate 5 --seconds 2 --dates 2', 'Only fans'],
   ['--rate 5 --seconds 2 --target http://127.0.0.1:1 --event a,b', 'Only fans'],
   ['--fans 50 --dates 2 --target http://127.0.0.1:1', '--event may-1,may-2'],
-  ['--fans 0', 'an integer from 1 to 300000'],
+  ['--fans 0', '--fans: '],
   ['--fans 50 --rate 5', '--fans cannot be used with --rate'],
   ['--fans 50 --seconds soon', '--seconds must be'],
   ['--profile fans --find-limit', 'one whole sale from one machine'],
@@ -96,14 +93,13 @@ it.each([
   return expect(run()).resolves.toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });
 
-it('plans a rehearsal in the whole shop, whose habits and thresholds can be replaced one by one', () => {
+it('plans a rehearsal in the whole shop, whose habits can be replaced one by one', () => {
   const { load, cells } = parse('--fans 1000 --duration 1m --mix leaving=0 --threshold filesP99Ms<5s');
   const { rate, ...settings } = cells[0]!.settings;
   expect(Number(rate) * 60).toBeCloseTo(1000);
   expect(settings).toMatchObject({ profile: 'fans', web: 'on', 'warm-up': 0, think: 12_000 });
   expect(settings.mix).toMatch(/best=0.8.*leaving=0$/);
-  const limits = load?.thresholds.map(({ name, limit }) => `${name} ${limit}`);
-  expect(limits?.filter((text) => /^(files|error|soldOut)/.test(text))).toEqual(['filesP99Ms 5000', 'errorFans 0']);
+  expect(load?.thresholds).toMatchObject([{ name: 'filesP99Ms', limit: 5000 }]);
 });
 
 it('L4 plans stages that ramp and hold, and only a target gets buyers who behave like the page', () => {
@@ -145,22 +141,6 @@ it('a crowd orders single seats from the whole shop, without a warm-up', () => {
   expect(parse('--crowd --stages 5s:5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject(crowd);
 });
 
-it.each([
-  ['--partitions 12,13', 166_000],
-  ['--apis 1,2,3', 249_000],
-  ['--partitions 12,13 --for 10m', 600_000],
-  ['--partitions 12,13 --repeats 1', undefined],
-  ['--mode sync,async --work-per-seat 50ms', undefined],
-  ['--acks 1,all --fault kill-leader', undefined],
-])('the list %s goes on for at most %s ms', (flags, ms) => {
-  expect(parse(`--rate 5 --seconds 8 ${flags}`).load?.compareForMs).toBe(ms);
-});
-
-it('only a list without --for gets more time to confirm a winner', () => {
-  const overtimeOf = (flags: string) => parse(`--rate 5 --seconds 8 --partitions ${flags}`).load?.overtimeMs;
-  expect(['12,13', '12,13 --for 10m', '12'].map(overtimeOf)).toEqual([130_000, undefined, undefined]);
-});
-
 it('a list has one attempt for each value, and a list of acks has three brokers', () => {
   const { cells, order } = parse('--rate 5 --seconds 5 --acks 1,all --partitions [1,6]');
   expect(cells.map(({ settings }) => settings.brokers)).toEqual([3, 3, 3, 3]);
@@ -170,7 +150,7 @@ it('a list has one attempt for each value, and a list of acks has three brokers'
 it('--pace takes a number, a list or find', () => {
   const paces = (list: string) => parse(`--fans 50 --pace ${list}`).cells.map(({ settings }) => settings.pace);
   expect(['5', '0,80', '100,140', '80,100,140'].map(paces)).toEqual([[5], [0, 80], [100, 140], [80, 100, 140]]);
-  expect(parse('--fans 50 --pace find').load).toMatchObject({ findsPace: true, thresholds: [{ name: 'foundPace' }] });
+  expect(parse('--fans 50 --pace find').load).toMatchObject({ findsPace: true });
 });
 
 it('the dates of a rehearsal are a number, a list to compare, or the events of a target', () => {

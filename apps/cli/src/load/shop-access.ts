@@ -1,11 +1,12 @@
 import { findDemoAt, withoutGhostBuyers } from '@seatlog/demo';
 import type { ShopAccess } from '@seatlog/load-tests';
 import { externalServices, readRunningStack, readSimulated } from '@seatlog/ticketing-stack';
-import { bareValue } from '@seatlog/runtime';
+import { bareValue, inputAt, parseChoice } from '@seatlog/runtime';
 import { UsageError } from '../failures.ts';
 
 /** If the target is the demo of this machine, its folder has what the variables would otherwise name. */
-export function accessTo(target: string, check: 'outside' | 'full' | undefined, env: NodeJS.ProcessEnv): ShopAccess {
+export function accessTo(target: string, scope: string | undefined, env: NodeJS.ProcessEnv): ShopAccess {
+  const check = scope === undefined ? undefined : inputAt('--check', () => parseChoice(scope, ['outside', 'full']));
   const demo = findDemoAt(target, env['STAGE_FOLDER']);
   const { databaseUrl, redisUrl, brokers } = externalServices(env);
   const endpoints = demo?.endpoints ?? (databaseUrl && redisUrl && brokers ? { databaseUrl, redisUrl, brokers } : null);

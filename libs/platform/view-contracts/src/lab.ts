@@ -22,6 +22,8 @@ export interface LabExperiment {
 /** `GET /lab/experiments` */
 export interface LabCatalogue {
   readonly experiments: readonly LabExperiment[];
+  /** The studies of a sale. They are started like experiments. */
+  readonly studies: readonly { readonly name: string; readonly question: string }[];
   readonly replays: readonly { readonly name: string; readonly question: string }[];
   /** By level. */
   readonly settings: Readonly<Record<string, readonly LabSetting[]>>;
@@ -31,7 +33,7 @@ export interface LabCatalogue {
 
 /**
  * Response to `POST /lab/runs`, whose body is a matrix as in a file. With `?experiment=`, the body overrides settings of
- * a predefined experiment. `?dryRun=true` starts nothing.
+ * a predefined experiment or study. `?dryRun=true` starts nothing.
  */
 export interface LabPlan {
   readonly id: string;
@@ -44,6 +46,8 @@ export interface LabPlan {
   readonly attempts: number;
   readonly estimatedSeconds: number;
   readonly notes: readonly string[];
+  /** The YAML that repeats a load test of a sale. */
+  readonly file: string | null;
 }
 
 /** `GET /lab/runs` returns a list of these, the latest first. */

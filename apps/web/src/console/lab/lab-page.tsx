@@ -9,8 +9,7 @@ import styles from './lab.module.css';
 import { RunForm } from './run-form.tsx';
 
 const INTERVAL_MS = 5000;
-/** These end with a recommendation. */
-const FIRST_EXPERIMENTS = new Set(['how-many-partitions', 'which-acks']);
+const FIRST_STUDIES = new Set(['on-sale', 'how-many-partitions', 'which-acks']);
 const QUESTION = 'What does a setting cost, and what does it lose?';
 const LEAD =
   'The lab starts a cluster of its own, measures every combination of the settings, and checks every record afterwards.';
@@ -19,14 +18,8 @@ export default function LabPage() {
   const { query } = useLocation();
   const { value: catalogue, failure } = usePolled<LabCatalogue>('/api/lab/experiments', null);
   const { value: runs } = usePolled<readonly LabRunSummary[]>(catalogue && '/api/lab/runs', INTERVAL_MS);
-  const inTerminal = (
-    <p>
-      Start a run in a terminal:{' '}
-      <Command
-        text={`npx seatlog lab run ${query['experiment']?.match(/^[\w-]+$/)?.[0] ?? 'acks-and-death'} --repeats 1`}
-      />
-    </p>
-  );
+  const study = catalogue?.studies.find(({ name }) => name === query['experiment']);
+  const inTerminal = <InTerminal experiment={query['experiment']} isStudy={study !== undefined} />;
   if (failure?.status === 404)
     return (
       <Page title="Lab" heading={QUESTION} lead={failure.problem?.detail}>
@@ -37,7 +30,7 @@ export default function LabPage() {
 
   const experiment = catalogue.experiments.find(({ name }) => name === query['experiment']);
   const replay = catalogue.replays.find(({ name }) => name === query['replay']);
-  const first = catalogue.experiments.filter(({ name }) => FIRST_EXPERIMENTS.has(name));
+  const first = catalogue.studies.filter(({ name }) => FIRST_STUDIES.has(name));
   const running = runs?.find(({ state }) => state === 'running');
   return (
     <Page
@@ -46,10 +39,10 @@ export default function LabPage() {
         <>
           <b>Lab</b>
           <span>New run</span>
-          {experiment && <code>{experiment.name}</code>}
+          {(experiment ?? study) && <code>{query['experiment']}</code>}
         </>
       }
-      heading={(experiment ?? replay)?.question ?? QUESTION}
+      heading={(experiment ?? study ?? replay)?.question ?? QUESTION}
       lead={LEAD}
     >
       {running !== undefined && (
@@ -59,10 +52,14 @@ export default function LabPage() {
       )}
       {Object.keys(query).length === 0 && (
         <div class={`${styles['lists']} ${styles['start']}`}>
-          <Questions title="Start here: three minutes each" items={first} href="/lab?experiment=" />
+          <Questions title="Start here: a few minutes each" items={first} href="/lab?experiment=" />
         </div>
       )}
-      {capabilities.value.mode === 'lab' ? <RunForm catalogue={catalogue} experiment={experiment} /> : inTerminal}
+      {capabilities.value.mode === 'lab' ? (
+        <RunForm catalogue={catalogue} experiment={experiment} isStudy={study !== undefined} />
+      ) : (
+        inTerminal
+      )}
       <div class={styles['lists']}>
         <section>
           <h2>Runs</h2>
@@ -76,7 +73,7 @@ export default function LabPage() {
                   {name}, {formatDateTime(createdAt)}
                 </a>
                 <span class={state === 'failed' ? 'bad' : 'quiet'}>
-                  {countOf(cells, 'cell')}, {state}
+                  {countOf(cells, 'combination')}, {state}
                 </span>
               </li>
             ))}
@@ -88,10 +85,21 @@ export default function LabPage() {
             items={catalogue.replays}
             href="/lab?level=replay&repeats=1&replay="
           />
-          <Questions title="Experiments" items={catalogue.experiments} href="/lab?experiment=" />
+          <Questions title="Studies of a sale" items={catalogue.studies} href="/lab?experiment=" />
+          <Questions title="Experiments on the broker" items={catalogue.experiments} href="/lab?experiment=" />
         </div>
       </div>
     </Page>
+  );
+}
+
+function InTerminal({ experiment, isStudy }: { readonly experiment: string | undefined; readonly isStudy: boolean }) {
+  const name = experiment?.match(/^[\w-]+$/)?.[0] ?? 'acks-and-death';
+  return (
+    <p>
+      Start a run in a terminal:{' '}
+      <Command text={isStudy ? `npx seatlog load ${name}` : `npx seatlog lab run ${name} --repeats 1`} />
+    </p>
   );
 }
 

@@ -57,9 +57,11 @@ const DEFAULT_ROUNDS = '5';
 interface RunFormProps {
   readonly catalogue: LabCatalogue;
   readonly experiment: LabExperiment | undefined;
+  /** A study is shown as its file, because each of its questions has settings of its own. */
+  readonly isStudy: boolean;
 }
 
-export function RunForm({ catalogue, experiment }: RunFormProps) {
+export function RunForm({ catalogue, experiment, isStudy }: RunFormProps) {
   const { query, route } = useLocation();
   const options = Object.keys(query).length === 0 ? BROKER_RUN : query;
   const { experiment: source, ...overrides } = options;
@@ -80,46 +82,65 @@ export function RunForm({ catalogue, experiment }: RunFormProps) {
   const settings = [...(catalogue.settings[level] ?? []), ...configsOf(experiment)];
   const fault = settings.find(({ name }) => name === 'fault');
   const isMain = ({ name }: LabSetting) => MAIN_SETTINGS.has(name) || experiment?.values[name] !== undefined;
+  // All faults of a sale occur in one test, so `none` excludes the others.
+  const chosen = (setting: LabSetting, values: readonly string[]) => {
+    if (level !== 'ticketing' || setting !== fault || values.length < 2) return values;
+    const choosesNone = values.includes('none') && valuesOf('fault')?.includes('none') === false;
+    return values.filter((value) => (value === 'none') === choosesNone);
+  };
   const field = (setting: LabSetting) => (
     <SettingField
       key={setting.name}
       setting={setting}
       values={valuesOf(setting.name) ?? [setting.default]}
-      onChange={(values) => show({ ...options, [setting.name]: values.join(',') })}
+      onChange={(values) => show({ ...options, [setting.name]: chosen(setting, values).join(',') })}
     />
   );
   return (
     <section class={`ruled ${styles['form']}`} aria-label="New run">
-      <div class={styles['line']}>
-        <div class="choice" role="group" aria-label="What to measure">
-          {LEVELS.map((one) => (
-            <button key={one.level} type="button" aria-pressed={one.level === level} onClick={() => show(one.options)}>
-              {one.name}
-            </button>
-          ))}
-        </div>
-        <span class="quiet">Give a setting several values to compare them.</span>
-      </div>
-      <div class={styles['fields']}>
-        {settings.filter((setting) => isMain(setting) && setting !== fault).map(field)}
-        <label class={styles['setting']}>
-          <span>
-            <b>repeats</b> rounds; speeds need at least 3
-          </span>
-          <input
-            class="field small"
-            type="number"
-            min="1"
-            value={valuesOf('repeats')?.[0] ?? DEFAULT_ROUNDS}
-            onInput={({ currentTarget }) => show({ ...options, repeats: currentTarget.value })}
-          />
-        </label>
-        {fault && field(fault)}
-      </div>
-      <details>
-        <summary>More settings</summary>
-        <div class={styles['fields']}>{settings.filter((setting) => !isMain(setting)).map(field)}</div>
-      </details>
+      {isStudy ? (
+        <pre class={styles['study']} tabIndex={0}>
+          {plan?.ok === true && plan.value.file}
+        </pre>
+      ) : (
+        <>
+          <div class={styles['line']}>
+            <div class="choice" role="group" aria-label="What to measure">
+              {LEVELS.map((one) => (
+                <button
+                  key={one.level}
+                  type="button"
+                  aria-pressed={one.level === level}
+                  onClick={() => show(one.options)}
+                >
+                  {one.name}
+                </button>
+              ))}
+            </div>
+            <span class="quiet">Give a setting several values to compare them.</span>
+          </div>
+          <div class={styles['fields']}>
+            {settings.filter((setting) => isMain(setting) && setting !== fault).map(field)}
+            <label class={styles['setting']}>
+              <span>
+                <b>repeats</b> rounds; speeds need at least 3
+              </span>
+              <input
+                class="field small"
+                type="number"
+                min="1"
+                value={valuesOf('repeats')?.[0] ?? DEFAULT_ROUNDS}
+                onInput={({ currentTarget }) => show({ ...options, repeats: currentTarget.value })}
+              />
+            </label>
+            {fault && field(fault)}
+          </div>
+          <details>
+            <summary>More settings</summary>
+            <div class={styles['fields']}>{settings.filter((setting) => !isMain(setting)).map(field)}</div>
+          </details>
+        </>
+      )}
       <div class={`ruled ${styles['line']}`}>
         <button type="button" class="button main" onClick={() => void start()}>
           Start

@@ -67,7 +67,7 @@ function Run({ latest, error }: { readonly latest: LabRun; readonly error: strin
           <Steps messages={run.messages} />
         </details>
       )}
-      {state === 'interrupted' && (
+      {state === 'interrupted' && run.level !== 'ticketing' && (
         <p>
           Continue this run: <Command text={`npx seatlog lab resume ${id}`} />
         </p>

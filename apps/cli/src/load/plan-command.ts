@@ -1,0 +1,68 @@
+/** Turns the arguments of `seatlog load` into a plan. */
+import { statSync } from 'node:fs';
+import {
+  callerPath,
+  type Curve,
+  listStudies,
+  NO_STUDY,
+  optionsOf,
+  type Plan,
+  type PlannedStudy,
+  planStudy,
+  plural,
+  readStudy,
+  type Study,
+  unknownName,
+  withPathsIn,
+} from '@seatlog/load-tests';
+import type { Entry } from '@seatlog/load-tests/options';
+import { bareValue, inputAt, parseBaseUrl, readTextFile } from '@seatlog/runtime';
+import type { Context } from '../context.ts';
+import { formatDuration } from '../lab/plan-text.ts';
+import { parseArrivalsCsv } from './arrivals-csv.ts';
+import { clearJunitFile } from './load-checks.ts';
+import { shownPath } from './print-result.ts';
+
+const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
+
+export function planCommand(
+  context: Context,
+  source: string | undefined,
+  typed: readonly Entry[],
+  command: string,
+): PlannedStudy {
+  const own = optionsOf(withPathsIn(callerPath('.'), typed, true));
+  if (!own['dry-run']) clearJunitFile(own.junit);
+  const isName = source !== undefined && !/[./]/.test(source) && !isFile(source);
+  const study = source === undefined ? NO_STUDY : isName ? studyNamed(source) : readStudy(callerPath(source), source);
+  const ofFile = optionsOf(withPathsIn(study.folder, study.entries, true));
+  if (!(own['dry-run'] ?? ofFile['dry-run'])) clearJunitFile(own.junit ?? ofFile.junit);
+  // The studies that come with Seatlog are about a temporary shop.
+  const target = isName || (own.target ?? ofFile.target) !== undefined ? [] : defaultTarget(context);
+  const curves = new Map<string, Curve>();
+  const readArrivals = (file: string, speed: number): Curve =>
+    curves.getOrInsertComputed(`${speed} ${file}`, () =>
+      parseArrivalsCsv(readTextFile(file, { maxBytes: MAX_ARRIVALS_BYTES }), shownPath(file), speed, context.note),
+    );
+  return planStudy(study, { overrides: [...target, ...typed], command, readArrivals });
+}
+
+const isFile = (path: string): boolean => statSync(callerPath(path), { throwIfNoEntry: false })?.isFile() === true;
+
+function studyNamed(name: string): Study {
+  const studies = listStudies();
+  const study = studies.find((one) => one.name === name);
+  if (study !== undefined) return study;
+  const names = studies.map((one) => one.name);
+  throw unknownName('study', name, names, 'studies');
+}
+
+function defaultTarget({ terminal }: Context): Entry[] {
+  const text = bareValue(terminal.env['SEATLOG_TARGET'] ?? '');
+  return text === '' ? [] : [{ name: 'target', value: inputAt('SEATLOG_TARGET', () => parseBaseUrl(text)) }];
+}
+
+export function sizeText({ questions, order, estimatedSeconds }: Plan): string {
+  const ofQuestions = questions ? `${plural(questions.length, 'question')}, ` : '';
+  return `${ofQuestions}${plural(order.length, 'test')}, about ${formatDuration(estimatedSeconds)}`;
+}

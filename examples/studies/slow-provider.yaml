@@ -1,0 +1,17 @@
+# The latency of a provider makes buyers wait, but costs no order. Its rate limit does cost orders, because each order
+# takes two requests. These buyers do not queue. With `--profile queue`, the waiting room admits them at the pace of the
+# provider instead.
+question: What does a slow payment provider do to a sale?
+rate: 100
+seconds: 6
+warm-up: 1
+
+questions:
+  latency:
+    question: Does its latency cost orders?
+    provider-latency: [100ms, 2s]
+    threshold: confirmP99Ms<5s
+
+  limit:
+    question: Does its rate limit cost orders?
+    provider-limit: [50, 400]

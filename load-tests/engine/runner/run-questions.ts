@@ -1,0 +1,36 @@
+/** Executes the questions of a study one after the other. The study's folder gets their events, and the only report. */
+import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
+import type { RunFolder } from '../run-folder/run-folder.ts';
+import { ExitCode, worstExitCode } from './exit-code.ts';
+import { lockFolder } from './machine-lock.ts';
+import { executeRun, type RunOptions } from './run-lab.ts';
+
+/** Returns the exit code. A question that fails does not keep the others from being answered. */
+export async function executeQuestions(study: RunFolder, options: RunOptions): Promise<number> {
+  using _lock = lockFolder(study);
+  const { run, rounds, order } = study.plan();
+  const append = study.openEvents();
+  const emit = (body: LabEventBody): void => options.onEvent(append(body));
+  const onEvent = ({ seq: _seq, at: _at, ...body }: LabEvent): void => {
+    if (body.type !== 'planned' && body.type !== 'ended') emit(body);
+  };
+  const writeReports = (): Promise<unknown> => options.writeReports(study);
+  emit({ type: 'planned', run, pid: process.pid, rounds, attempts: order.length });
+  const codes: number[] = [];
+  const errors: unknown[] = [];
+  const questions = study.questions();
+  for (const [index, folder] of questions.entries()) {
+    const { name, question } = folder.plan();
+    emit({ type: 'progress', message: `question ${index + 1} of ${questions.length}: ${question ?? name}` });
+    const code = await executeRun(folder, { ...options, study: study.id, onEvent, writeReports }).catch(
+      (error: unknown) => (errors.push(error), ExitCode.NO_RESULT),
+    );
+    codes.push(code);
+    if (options.signal.aborted && folder !== questions.at(-1)) codes.push(ExitCode.INTERRUPTED);
+    if (options.signal.aborted) break;
+  }
+  const state = codes.includes(ExitCode.INTERRUPTED) ? 'interrupted' : errors.length > 0 ? 'failed' : 'finished';
+  emit({ type: 'ended', state, exitCode: worstExitCode(codes) });
+  if (errors.length > 0) throw errors[0];
+  return worstExitCode(codes);
+}
