@@ -23,6 +23,9 @@ export const configurationSchema = z.object({
   PAYMENT_SIMULATOR_SECRET,
   PAYMENT_RATE_LIMIT,
   PAYMENT_SIMULATOR_FOLDER: field.path.describe('Folder in which the simulated provider stores its payments.'),
+  PAYMENT_SIMULATOR_FSYNC: field.boolean
+    .default(true)
+    .describe('Whether the simulated provider syncs each payment to the disk. seatlog load --no-fsync turns it off.'),
   PAYMENT_SIMULATOR_SETTINGS: json
     .pipe(simulatorSettingsSchema)
     .optional()

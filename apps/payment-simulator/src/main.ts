@@ -16,6 +16,7 @@ try {
   mkdirSync(folder, { recursive: true });
   const server = await serveSimulator({
     file: join(folder, 'payments.sqlite'),
+    syncs: configuration.PAYMENT_SIMULATOR_FSYNC,
     host: configuration.HTTP_HOST,
     port: configuration.HTTP_PORT,
     publicUrl: configuration.PAYMENT_SIMULATOR_PUBLIC_URL,

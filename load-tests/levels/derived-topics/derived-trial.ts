@@ -43,7 +43,7 @@ export class DerivedTrial implements Trial {
       dataDirectory,
       signal,
       brokers: 1,
-      syncsLog: false,
+      syncs: false,
       brokerProperties,
       events: [event],
     });

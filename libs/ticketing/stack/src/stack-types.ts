@@ -97,8 +97,8 @@ export interface StackOptions {
   readonly brokerProperties?: Readonly<Record<string, string>>;
   /** False disables the durability of PostgreSQL and Redis, which makes tests faster. Default true. */
   readonly durable?: boolean;
-  /** Whether the brokers sync a record before they acknowledge it. Default: the value of `durable`. */
-  readonly syncsLog?: boolean;
+  /** False keeps all writes in the page cache, where they survive a killed process. Default: the value of `durable`. */
+  readonly syncs?: boolean;
   /** True if the data is deleted after its use. PostgreSQL then starts faster. */
   readonly temporary?: boolean;
   readonly onProgress?: (progress: StackProgress) => void;

@@ -180,12 +180,12 @@ class StackStarter {
   }
 
   async #migratedDatabase(): Promise<string> {
-    const { external, ports, durable = true, temporary = false, steps } = this.#options;
+    const { external, ports, durable = true, syncs = durable, temporary = false, steps } = this.#options;
     let databaseUrl = external?.databaseUrl;
     if (databaseUrl === undefined) {
       const password = this.#options.storePassword ?? this.#folder.secret('postgres');
       const server = await this.#step('PostgreSQL', () =>
-        startPostgres({ ...this.#child(ports?.postgres), durable, temporary, password }),
+        startPostgres({ ...this.#child(ports?.postgres), durable, syncs, temporary, password }),
       );
       this.#parts.add(server.process, STOP_RANK.store);
       databaseUrl = server.url;
@@ -196,11 +196,17 @@ class StackStarter {
   }
 
   async #redis(): Promise<string> {
-    const { external, ports, durable = true } = this.#options;
+    const { external, ports, durable = true, syncs = durable } = this.#options;
     if (external?.redisUrl !== undefined) return external.redisUrl;
     const onProgress = (detail: string): void => this.#report({ step: 'Redis', state: 'started', detail });
     const password = this.#options.storePassword ?? this.#folder.secret('redis');
-    const options = { ...this.#child(ports?.redis), durable, password, onProgress };
+    const options = {
+      ...this.#child(ports?.redis),
+      durable,
+      password,
+      onProgress,
+      settings: syncs ? {} : { appendfsync: 'no' },
+    };
     const server = await this.#step('Redis', () => startRedis(options));
     this.#parts.add(server.process, STOP_RANK.store);
     return server.url;
@@ -214,9 +220,9 @@ class StackStarter {
       await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor }));
       return { brokers, brokerHttpUrls: [] };
     }
-    const { brokers: count = 1, ports, proxied = false, durable = true, syncsLog = durable } = this.#options;
+    const { brokers: count = 1, ports, proxied = false, durable = true, syncs = durable } = this.#options;
     // All replicas share this machine, so a power cut would take every copy that is only in the page cache.
-    const properties = { ...(syncsLog && { 'log.flush.interval.messages': '1' }), ...this.#options.brokerProperties };
+    const properties = { ...(syncs && { 'log.flush.interval.messages': '1' }), ...this.#options.brokerProperties };
     const options = {
       ...this.#child(),
       nodes: this.#options.separateController
@@ -304,12 +310,13 @@ class StackStarter {
 
   /** For the simulated payment provider and for the apps that call it. */
   #paymentVariables(ports: Readonly<Record<string, number>>): Readonly<Record<string, string>> {
-    const settings = this.#options.paymentSimulator;
+    const { paymentSimulator: settings, durable = true, syncs = durable } = this.#options;
     if (settings === undefined) return {};
     return {
       PAYMENT_SIMULATOR_URL: localUrl(ports['payment-simulator']),
       PAYMENT_SIMULATOR_PUBLIC_URL: this.#options.browserUrls?.['payment-simulator'] ?? '',
       PAYMENT_SIMULATOR_FOLDER: resolve(this.#dataDirectory, 'payment-simulator'),
+      PAYMENT_SIMULATOR_FSYNC: String(syncs),
       PAYMENT_SIMULATOR_SETTINGS: JSON.stringify(settings),
       PAYMENT_RATE_LIMIT: String(settings['rateLimit'] ?? 0),
       PAYMENT_WEBHOOK_URL: `${localUrl(ports['booking-api'])}/webhooks/payments`,

@@ -144,7 +144,7 @@ export async function startSaleStack(
       ...Object.fromEntries(shortTimeoutsOf(settings).flatMap((one) => Object.entries(one.variables))),
       ...variables,
     },
-    syncsLog: settings.durability === 'synced',
+    syncs: settings.durability === 'synced',
     brokerProperties: {
       ...(failsBroker(settings) ? sessionProperties(settings['session-timeout']) : {}),
       ...configsOf(settings, 'broker'),

@@ -25,6 +25,8 @@ export interface PostgresOptions {
   readonly port?: number;
   /** False disables fsync, for tests whose data may be lost. Default true. */
   readonly durable?: boolean;
+  /** False keeps commits in the page cache, where they survive a killed server. Default: the value of `durable`. */
+  readonly syncs?: boolean;
   /** True for a cluster that is deleted after its use, which can be created faster. Default false. */
   readonly temporary?: boolean;
   /** Database in `url`. It is created if it does not exist. Default `seatlog`. */
@@ -43,7 +45,7 @@ export interface PostgresServer extends ChildServer {
 }
 
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
-  const { database = 'seatlog', durable = true, temporary = false, password } = options;
+  const { database = 'seatlog', durable = true, syncs = durable, temporary = false, password } = options;
   const dataDirectory = resolve(options.dataDirectory);
   mkdirSync(dataDirectory, { recursive: true });
   const user = userForPostgres(dataDirectory);
@@ -69,7 +71,8 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
     track_commit_timestamp: 'on',
     timezone: 'UTC',
     log_timezone: 'UTC',
-    ...(durable ? {} : { fsync: 'off', full_page_writes: 'off', synchronous_commit: 'off' }),
+    ...(syncs ? {} : { fsync: 'off' }),
+    ...(durable ? {} : { full_page_writes: 'off', synchronous_commit: 'off' }),
   });
   if (password !== undefined) {
     const signal = options.signal ?? new AbortController().signal;

@@ -35,6 +35,8 @@ const RATE_LIMITED = errorResponse(429, 'Too many requests.', { code: 'rate_limi
 export interface SimulatorOptions {
   /** File of the database. */
   readonly file: string;
+  /** False keeps its commits in the page cache. Default true. */
+  readonly syncs?: boolean;
   /** The API key, which also signs webhooks. */
   readonly secret: string;
   readonly webhookUrl?: string | undefined;
@@ -64,8 +66,8 @@ export class Simulator {
   #inFlight = 0;
   #isClosed = false;
 
-  constructor({ file, secret, webhookUrl, settings: initial, random = Math.random }: SimulatorOptions) {
-    const store = new Store(file);
+  constructor({ file, syncs, secret, webhookUrl, settings: initial, random = Math.random }: SimulatorOptions) {
+    const store = new Store(file, syncs);
     const settings = (): SimulatorSettings => this.#settings;
     this.#settings = { ...DEFAULT_SETTINGS, ...initial };
     this.#store = store;

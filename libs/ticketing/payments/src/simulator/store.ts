@@ -45,10 +45,11 @@ export class Store {
   readonly #statements = new Map<string, StatementSync>();
   #next: { readonly actions: (() => unknown)[]; readonly results: Promise<readonly unknown[]> } | null = null;
 
-  constructor(file: string) {
+  constructor(file: string, syncs = true) {
     this.#database = new DatabaseSync(file);
     // Each commit is synced, because an order whose authorization is lost in a power cut could not be captured.
-    this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
+    this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL');
+    this.#database.exec(`PRAGMA synchronous = ${syncs ? 'FULL' : 'OFF'}`);
     // A checkpoint blocks all requests, so it runs every 32 MiB instead of every 4 MiB.
     this.#database.exec('PRAGMA wal_autocheckpoint = 8000');
     const version = this.all<{ user_version: number }>('PRAGMA user_version')[0]?.user_version ?? 0;
