@@ -59,11 +59,9 @@ export interface Partition extends Member {
 }
 
 export interface Broker extends Member {
-  /** Of the records whose leader it was. */
-  readonly acknowledgement: Times | null;
   /** To requests of the test, which need no other broker. Only one of several brokers is asked. */
   readonly response: Times | null;
-  /** The part of those requests at which it was the only replica that lacked records. */
+  /** The part of those requests at which it was the only replica that lacked records. Null if a broker was away. */
   readonly behindShare: number | null;
 }
 
@@ -80,7 +78,16 @@ export interface Members {
 }
 
 export interface SaleEvent {
-  readonly type: 'fault' | 'change' | 'no-leader' | 'few-replicas' | 'replication' | 'database' | 'stall' | 'failures';
+  readonly type:
+    | 'fault'
+    | 'change'
+    | 'no-leader'
+    | 'few-replicas'
+    | 'replication'
+    | 'database'
+    | 'stall'
+    | 'capture'
+    | 'failures';
   /** Since the first buyer. */
   readonly fromMs: number;
   /** Null if the event was a moment. */

@@ -14,6 +14,8 @@ it.each([
   [{ fault: 'kill-worker:0' }, 'from 1 to 999'],
   [{ fault: 'kill-api@10s' }, 'would start after the measurement'],
   [{ fault: 'kill:broker-4' }, 'Available processes: broker-1, broker-2, broker-3, reservation-worker,'],
+  [{ fault: 'pause:relay' }, 'Cannot pause relay. Available processes:'],
+  [{ fault: 'pause:redis:11m' }, 'at most 10 minutes'],
   [{ 'provider-faults': 'lots=0.1' }, 'Available shares: declined, challenged, lost'],
   [{ 'provider-latency': 800, 'provider-p99': 500 }, 'below the median'],
   [{ fault: 'hold-followers:10MB' }, 'is a time such as 1s'],
@@ -45,6 +47,13 @@ it('repeated faults are spread over the measurement', () => {
     'flush 5000',
     'kill 6000',
   ]);
+});
+
+it('a process is paused for a time, and a killed one restarts at once unless it gets a time', () => {
+  const fault = 'pause:redis@1s+pause:payment-simulator:2s@2s+kill:postgres@3s+kill:outbox-relay:4s@4s';
+  const settings = level.normalize(settingsWith({ fault }), {});
+  expect(saleFaults(settings)).toMatchObject([5000, 2000, 0, 4000].map((forMs) => ({ forMs })));
+  expect(settings.provider).toBe('simulated');
 });
 
 it('L23 a sale holds the followers for a time, and kills the leader afterwards', () => {

@@ -15,7 +15,7 @@ import {
   MAX_BUYERS,
   providerOf,
   sharesShop,
-  shortTimeoutsOf,
+  SESSION_TIMEOUT_MS,
   takesTurns,
   changesMinIsr,
   WARM_UP_SHARE,
@@ -30,15 +30,7 @@ const SHARED_SECONDS = { start: 12, startOfWorker: 2, cell: 2.5, backlog: 2 };
 
 const figures = [
   ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions', 'lastRowMs', 'refusalP99Ms', 'seenByBuyerP50Ms'],
-  ...[
-    'confirmedPerSecond',
-    'confirmP50Ms',
-    'confirmP99Ms',
-    'confirmMaxMs',
-    'maxBacklog',
-    'backlogGrowthShare',
-    'stallMs',
-  ],
+  ...['confirmedPerSecond', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs', 'maxBacklog', 'stallMs'],
   ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
   ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
@@ -61,7 +53,7 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
   /** A run builds the apps once, although it can have several subjects. */
   const built = new WeakSet<Plan>();
   return {
-    defaults: { key: 'seat', rate: 500 },
+    defaults: { key: 'seat', rate: 500, 'session-timeout': SESSION_TIMEOUT_MS },
     figures: [...new Set([...figures, ...FAN_FIGURES])],
     normalize,
     notes,
@@ -154,8 +146,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     );
   }
   const ofBrokers = saleFaults(settings).filter((fault) => victimOf(fault) === 'broker');
-  if (new Set(ofBrokers.map(({ type }) => type)).size > 1) {
-    throw new CommandError('kill:broker-n cannot be combined with other faults of brokers. Use kill-leader instead.');
+  if (new Set(ofBrokers.map(({ type }) => type === 'broker')).size > 1) {
+    throw new CommandError('A fault of a named broker cannot be combined with the faults of leaders and followers.');
   }
   checkExternal(settings, external);
   return settings;
@@ -184,7 +176,7 @@ function checkExternal(settings: Settings, external: ExternalServices): void {
         configs[0] ||
         (settings['replica-distance'] > 0 && '--replica-distance') ||
         (changesMinIsr(settings) && '--min-isr') ||
-        (settings.durability === 'synced' && '--durability synced')),
+        (settings['session-timeout'] !== SESSION_TIMEOUT_MS && '--session-timeout')),
     // Rows without events, or with payments at a provider that is gone, would fail every later audit of that database.
     DATABASE_URL:
       external.databaseUrl &&
@@ -200,9 +192,6 @@ function checkExternal(settings: Settings, external: ExternalServices): void {
 
 function notes(cells: readonly Settings[]): readonly string[] {
   const all = cells.flatMap((settings) => [
-    ...shortTimeoutsOf(settings).map(({ note }) => note),
-    failsBroker(settings) &&
-      `With a fault of the brokers, their session timeout is ${settings['session-timeout'] / 1000} s.`,
     settings.mode === 'sync' &&
       'With mode=sync, the booking API writes the rows itself. Only refunds and the ledger of the simulated payments use the brokers.',
     settings.mode === 'sync' &&

@@ -134,7 +134,8 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
     costliest && faultSentence(costliest.test, costliest.attempt).replace(/\.$/, ` with ${costliest.test.value}.`);
   const ofValues = shown.flatMap(({ test, attempt, beginning }) => {
     const missed = test.thresholds.filter(({ held }) => !held).map(thresholdText);
-    if (test.outcome !== 'passed' && (test.outcome !== 'missed-threshold' || test.steps.length > 0))
+    const outcome = run.plan.load && outcomeOfValue(run.plan.load, [attempt]);
+    if (outcome !== 'passed' && (outcome !== 'missed-threshold' || test.steps.length > 0 || missed.length === 0))
       return `${beginning} ${[test.verdict[0], ...(test.problems.length > 0 ? test.problems : test.verdict.slice(1, 2))].join(' ')}`;
     const cost = attempt.fault ? [faultSentence(test, attempt), buyerSentence([test])] : [];
     const sentences = [...cost, ...(missed.length > 0 ? [`Missed: ${missed.join('; ')}.`] : [])];

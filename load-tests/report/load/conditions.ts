@@ -75,7 +75,7 @@ export function buyersText({ profile, crowd, patience }: Settings): string {
   return `Buyers: profile ${profile}, ${kind}.${connections}`;
 }
 
-function shopText(target: string | undefined, settings: Settings, { shop, members }: Attempt): string {
+function shopText(target: string | undefined, settings: Settings, { shop, members, fault }: Attempt): string {
   if (target !== undefined) {
     const acks = shop?.acks.length ? `acks=${shop.acks.join(', then ')}` : 'acks unknown';
     return `Shop: ${target}, ${acks}, ${shop?.partitions ? plural(shop.partitions, 'partition') : 'partitions unknown'}.`;
@@ -85,6 +85,7 @@ function shopText(target: string | undefined, settings: Settings, { shop, member
   const parts = [
     `acks=${settings.acks}`,
     settings.brokers > 1 && `min.insync.replicas=${settings['min-isr']}`,
+    fault?.spans && settings.brokers > 1 && `a session timeout of ${formatMs(settings['session-timeout'])}`,
     plural(settings.partitions, 'partition'),
     plural(settings.workers, 'worker'),
     plural(settings.apis, 'API'),

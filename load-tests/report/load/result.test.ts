@@ -71,7 +71,10 @@ it.each<[Partial<Attempt>, RegExp]>([
   [{ fault }, /^0 ✓ All limits were met\. Leader killed: no ticket for 5\.2 s\. Of 10,000 buyers/],
   [{ fault: { ...fault, wasController: true } }, /hit the active controller/],
   [{ fault: { ...fault, name: 'kill-two', lostQuorum: true } }, /took the quorum of the controllers/],
-  [{ figures: { noCaptureMs: 16_000 } }, /no capture of a payment for 16 s/],
+  [
+    { figures: { noCaptureMs: 16_000 }, timeline: [{ type: 'capture', fromMs: 0, toMs: 16_000, text: '' }] },
+    /no capture of a payment for 16 s/,
+  ],
   [{ figures: { connectionLimit: 512, heldBackBuyers: 900 } }, /^0 ! .*900 of 10,000 buyers found all 512 connections/],
   [{ generatorDelayP99Ms: 100.3 }, /^0 ✓/],
   [{ generatorDelayP99Ms: 101 }, /^0 ! .*The generator was 101 ms late/],

@@ -166,7 +166,10 @@ function stepSection({ steps }: TestResult): Section {
   };
 }
 
-function memberSections({ workers, partitions, brokers, apis, processes }: TestResult, maxRows: number): Section[] {
+function memberSections(test: TestResult, maxRows: number): Section[] {
+  const { workers, partitions, brokers, processes } = test;
+  // The times of a single API are those of the whole test.
+  const apis = test.apis.length > 1 ? test.apis : [];
   const cpuOf = (name: string): string[] => {
     const process = processes.find((one) => one.name === name);
     return [time(process?.cpuMsPerOrder), percent(process?.peakCores)];
@@ -205,11 +208,11 @@ function memberSections({ workers, partitions, brokers, apis, processes }: TestR
     },
     {
       title: 'Brokers',
-      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. The probe ends with its response or its failure. A broker is behind if, among those that respond, it alone lacks records of a partition. ${TWO_TIMES} ${CPU}`,
+      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. The probe ends with its response or its failure. A broker is behind if, among those that respond, it alone lacks records of a partition. That is left out if a broker was away. ${TWO_TIMES} ${CPU}`,
       table: [
-        ['broker', 'led records', 'acknowledged (typical / slow)', 'probe (typical / slow)', 'behind', ...cpu],
-        ...brokers.map(({ name, share, acknowledgement, response, behindShare }) => [
-          ...[name, percent(share), times(acknowledgement), times(response), percent(behindShare)],
+        ['broker', 'led records', 'probe (typical / slow)', 'behind', ...cpu],
+        ...brokers.map(({ name, share, response, behindShare }) => [
+          ...[name, percent(share), times(response), percent(behindShare)],
           ...cpuOf(name),
         ]),
       ],

@@ -12,9 +12,6 @@ import type { TestResult } from './test-result.ts';
 
 type Facts = Omit<TestResult, 'verdict'>;
 
-/** A relay and a fulfilment service that work pause for less. */
-const MIN_CAPTURE_STALL_MS = 3000;
-
 type Judged = Omit<ThresholdResult, 'held'>;
 
 export function requirementText({ name, operator, limit }: Judged): string {
@@ -83,8 +80,8 @@ function answerOf({ outcome, thresholds, orders }: Facts, { fault }: Attempt): s
   }[outcome];
 }
 
-const captureCost = ({ figures: { noCaptureMs = 0 } }: Facts): string[] =>
-  noCaptureMs < MIN_CAPTURE_STALL_MS ? [] : [`no capture of a payment for ${formatMs(noCaptureMs)}`];
+const captureCost = ({ timeline, figures: { noCaptureMs = 0 } }: Facts): string[] =>
+  timeline.some(({ type }) => type === 'capture') ? [`no capture of a payment for ${formatMs(noCaptureMs)}`] : [];
 
 /** Empty without a fault. */
 export function faultSentence(facts: Facts, { fault }: Attempt): string {

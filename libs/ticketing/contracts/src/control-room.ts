@@ -72,7 +72,7 @@ export const controlActionSchema = z.discriminatedUnion('action', [
 
 export type ControlAction = z.infer<typeof controlActionSchema>;
 
-/** One part of the way of an order. The stages of an order add up to its time until the confirmation. */
+/** One part of the way of an order. The stages before `capture` add up to its time until the confirmation. */
 export interface OrderStage {
   readonly id:
     | 'generator'
@@ -83,7 +83,8 @@ export interface OrderStage {
     | 'publish'
     | 'unknown'
     | 'partition'
-    | 'worker';
+    | 'worker'
+    | 'capture';
   readonly name: string;
   /** The mean of the fifth of the orders around the median. */
   readonly typicalMs: number;

@@ -1,4 +1,5 @@
 /** Injects the faults of a sale. Also restarts processes that users kill, so that they can see whether data is lost. */
+import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reservationEvents } from '@seatlog/booking';
 import { FaultTarget, NamedFaults } from '../../faults/index.ts';
@@ -6,8 +7,11 @@ import { supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import { configureSimulator } from '@seatlog/payments';
 import { Redis } from 'ioredis';
+import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../../engine/run-folder/attempt.ts';
+import type { FaultSpan } from '../../../engine/run-folder/sale-facts.ts';
+import { overlap, type Span } from '../measures/broker-outages.ts';
 import { instanceNames, type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
 import { STALL_MS, stallDatabase } from './stall-database.ts';
 
@@ -16,6 +20,10 @@ const STOPPED_MS = 2000;
 /** Lets a restarted process get back to work before it is killed again. */
 const MIN_UPTIME_MS = 1000;
 
+interface Injected extends Span {
+  readonly fault: SaleFault;
+}
+
 export class FaultInjector implements Disposable {
   onMessage: (message: string) => void = () => undefined;
   readonly problems: string[] = [];
@@ -23,6 +31,7 @@ export class FaultInjector implements Disposable {
   readonly #settings: Settings;
   readonly #faults: readonly SaleFault[];
   #processes: readonly SupervisedProcess[] = [];
+  readonly #injected: Injected[] = [];
   readonly #target: FaultTarget | null;
   readonly #stopping = new AbortController();
 
@@ -86,6 +95,8 @@ export class FaultInjector implements Disposable {
           return this.onMessage('the load has ended before the remaining faults');
         }
         await due;
+        if (fault.type !== 'broker') await beforeFault();
+        const from = steadyNow();
         if (fault.type === 'broker') {
           await brokers?.inject(fault.fault);
           if (fault.fault.type === 'slow-followers' && fault === faults.at(-1)) await ended;
@@ -94,12 +105,13 @@ export class FaultInjector implements Disposable {
           await stallDatabase(this.#stack.endpoints.databaseUrl);
           killed.push(fault.process);
         } else {
-          await beforeFault();
           if (fault.type === 'flush') await this.#flushRedis();
           else if (fault.type === 'outage') await this.#interruptProvider();
-          else await this.#restart(fault.process, fault.type);
+          else if (fault.type === 'pause') await this.#pause(fault.process, fault.forMs ?? 0);
+          else await this.#restart(fault.process, fault.type, fault.forMs);
           killed.push(fault.process);
         }
+        this.#injected.push({ fault, from, to: steadyNow() });
       }
     };
     const byProcess = Map.groupBy(this.#faults, (fault) => (fault.type === 'broker' ? fault.type : fault.process));
@@ -107,12 +119,16 @@ export class FaultInjector implements Disposable {
     const effects = (await brokers?.repair()) ?? { killed: [], leaderlessMs: null, wasController: false };
     const times = { atMs: first.atMs + shiftMs, wholeMs: Math.max(0, elapsedMs() - first.atMs) };
     const noEffect = missed[0] && { noEffect: `it was due at ${missed[0].atMs / 1000} s, after the end of the sale` };
-    return { name: this.#settings.fault, ...times, ...effects, ...noEffect, killed: [...killed, ...effects.killed] };
+    const facts = { ...times, ...effects, ...noEffect, lostQuorum: this.#hasTakenQuorum() };
+    return { name: this.#settings.fault, ...facts, killed: [...killed, ...effects.killed] };
   }
 
-  /** null unless a fault affects the brokers. */
-  async smallestIsr(): Promise<number | null> {
-    return this.#target && this.#faults.map(victimOf).includes('broker') ? this.#target.smallestIsr() : null;
+  /** `beganAt` is the time of the first buyer. */
+  spansSince(beganAt: number): FaultSpan[] {
+    const since = (at: number): number => Math.round(Math.max(0, at - beganAt));
+    return this.#injected
+      .map(({ fault: { name }, from, to }) => ({ name, fromMs: since(from), toMs: since(to) }))
+      .sort((a, b) => a.fromMs - b.fromMs);
   }
 
   /** Stops those of these processes that are running, and does not restart them. */
@@ -126,12 +142,45 @@ export class FaultInjector implements Disposable {
     this.#target?.[Symbol.dispose]();
   }
 
-  async #restart(name: string, how: 'kill' | 'stop'): Promise<void> {
-    const process = this.#processes.find(({ status }) => status.name === name);
-    if (process === undefined) throw new Error(`${name} is not a supervised process`);
+  /** The brokers are also the controllers, unless a fault needs a separate one. */
+  #hasTakenQuorum(): boolean {
+    const ofBrokers = this.#injected.filter(({ fault }) => victimOf(fault) === 'broker');
+    const has = (name: string): boolean => ofBrokers.some(({ fault }) => fault.name === name);
+    if (this.#target?.nodes.some(({ name }) => name.startsWith('controller-'))) return has('kill-controller');
+    const named = ofBrokers.filter(({ fault }) => fault.type !== 'broker');
+    return has('kill-two') || named.some((one) => named.some((other) => other !== one && overlap(one, other)));
+  }
+
+  #processNamed(name: string): SupervisedProcess {
+    const found = this.#processes.find(({ status }) => status.name === name);
+    if (found === undefined) throw new Error(`${name} is not a supervised process`);
+    return found;
+  }
+
+  /** PostgreSQL serves each connection in a child process, which would go on without its parent. */
+  async #pause(name: string, ms: number): Promise<void> {
+    const paused = this.#processNamed(name);
+    const signalChildren = (signal: string): void => {
+      const { error } = name === 'postgres' ? spawnSync('pkill', [signal, '-P', String(paused.status.pid)]) : {};
+      if (error) throw new Error(`Pausing PostgreSQL needs the program pkill: ${error.message}`);
+    };
+    this.onMessage(`pause ${name}`);
+    paused.pause();
+    try {
+      signalChildren('-STOP');
+      await this.#sleep(ms);
+    } finally {
+      paused.resume();
+      signalChildren('-CONT');
+    }
+    this.onMessage(`resume ${name}`);
+  }
+
+  async #restart(name: string, how: 'kill' | 'stop', downMs = how === 'stop' ? STOPPED_MS : 0): Promise<void> {
+    const process = this.#processNamed(name);
     this.onMessage(`${how} ${name}`);
     await process[how]();
-    if (how === 'stop') await this.#sleep(STOPPED_MS);
+    await this.#sleep(downMs);
     process.start();
     await until(`${name} runs again`, () => process.status.state === 'running', { signal: this.#stopping.signal });
   }

@@ -7,15 +7,18 @@ import { unknownName } from '../../../engine/plan/matrix.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { parseMix, profiles } from '../buyers/profiles.ts';
 
-type ProcessAction = 'kill' | 'stop' | 'flush' | 'outage' | 'stall';
+type ProcessAction = 'kill' | 'pause' | 'stop' | 'flush' | 'outage' | 'stall';
 type Action =
-  { readonly type: 'broker'; readonly fault: NamedFault } | { readonly type: ProcessAction; readonly process: string };
+  | { readonly type: 'broker'; readonly fault: NamedFault }
+  | { readonly type: ProcessAction; readonly process: string; readonly forMs?: number };
 
-/** `atMs` is the earliest start, since the start of the measurement. */
-export type SaleFault = Action & { readonly atMs: number };
+/** `atMs` is the earliest start, since the start of the measurement. `name` is the step without its time. */
+export type SaleFault = Action & { readonly name: string; readonly atMs: number };
 
 /** A sale writes too little to put a follower megabytes behind, so it holds followers for a time. */
 const DEFAULT_HOLD = '1s';
+const DEFAULT_PAUSE = '5s';
+const MAX_DOWN_MS = 600_000;
 /** No test lasts longer. */
 const MAX_FAULT_MS = 24 * 3_600_000;
 
@@ -47,7 +50,8 @@ export function saleFaults(settings: Settings): readonly SaleFault[] {
     const firstMs = step.atMs ?? (isOfBrokers && previousMs > 0 ? previousMs : durationMs / (actions.length + 2));
     if (isOfBrokers) previousMs = firstMs;
     const intervalMs = (firstMs < durationMs ? durationMs - firstMs : durationMs) / (actions.length + 1);
-    return actions.map((action, index) => ({ ...action, atMs: firstMs + index * intervalMs }));
+    const name = step.argument === null || actions.length > 1 ? step.name : `${step.name}:${step.argument}`;
+    return actions.map((action, index) => ({ ...action, name, atMs: firstMs + index * intervalMs }));
   });
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
@@ -63,11 +67,7 @@ export function buyersBeforeFault({ profile, fault, mix, rate, seconds }: Settin
 }
 
 function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {
-  if (name === 'kill') {
-    const names = processNames(settings);
-    if (argument !== null && names.includes(argument)) return [{ type: 'kill', process: argument }];
-    throw new CommandError(`Cannot kill ${argument ?? 'without a process'}. Available processes: ${names.join(', ')}.`);
-  }
+  if (name === 'kill' || name === 'pause') return [namedProcessAction(name, argument, settings)];
   const known = saleFaultNames.includes(name) ? processFaults[name] : undefined;
   if (known !== undefined) {
     const action = { type: known[0], process: known[1] };
@@ -75,7 +75,7 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
     throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
   }
   if (!Object.hasOwn(namedFaultTraits, name))
-    throw unknownName('fault', name, [...saleFaultNames, ...Object.keys(namedFaultTraits)]);
+    throw unknownName('fault', name, ['kill', 'pause', ...saleFaultNames, ...Object.keys(namedFaultTraits)]);
   const isHold = name === 'hold-followers' || name === 'hold-follower';
   if (isHold && /b$/i.test(argument ?? ''))
     throw new CommandError(`In a sale, the argument of ${name} is a time such as ${DEFAULT_HOLD}, not ${argument}.`);
@@ -84,17 +84,30 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
   return brokerFaults({ ...settings, fault }).map((one) => ({ type: 'broker', fault: { ...one, ...hold } }));
 }
 
+/** `argument` is the name of a process, and perhaps a time, as in `redis:5s`. */
+function namedProcessAction(name: 'kill' | 'pause', argument: string | null, settings: Settings): Action {
+  const names = processNames(settings);
+  const [process = '', length = name === 'pause' ? DEFAULT_PAUSE : '0s', ...others] = argument?.split(':') ?? [];
+  if (!names.includes(process) || others.length > 0)
+    throw new CommandError(
+      `Cannot ${name} ${argument ?? 'without a process'}. Available processes: ${names.join(', ')}.`,
+    );
+  const forMs = parseDuration(length);
+  if (forMs <= MAX_DOWN_MS) return { type: name, process, forMs };
+  throw new CommandError(`A process can be away for at most ${MAX_DOWN_MS / 60_000} minutes, not ${length}.`);
+}
+
 /** The first process of a service has no number. */
 export const instanceNames = (service: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => (index === 0 ? service : `${service}-${index + 1}`));
 
-function processNames({ apis, brokers, workers, web, provider }: Settings): readonly string[] {
+function processNames({ apis, brokers, workers, web, crowd }: Settings): readonly string[] {
   return [
     ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
     ...instanceNames('reservation-worker', workers),
     ...instanceNames('booking-api', apis),
-    ...['outbox-relay', 'fulfilment', 'postgres', 'redis'],
-    ...(provider === 'simulated' ? ['payment-simulator'] : []),
+    ...['outbox-relay', 'fulfilment', 'postgres', 'redis', 'payment-simulator'],
+    ...(crowd === 'on' ? ['event-statistics'] : []),
     ...(web === 'on' ? ['seat-projector', 'console'] : []),
   ];
 }

@@ -119,9 +119,14 @@ describe('L8 L19 the tables show', () => {
     expect(measure({ payment: 800 }).largest('typicalMs')).toBe('payment');
   });
 
-  it('one slow broker, worker or API in its own row', () => {
-    const { brokers, workers, apis } = measure({ partitionMs: 400, workerMs: 60, apiMs: 200, noiseMs: 1 });
-    expect(brokers.map(({ acknowledgement }) => acknowledgement!.typicalMs > 300)).toEqual([false, true, false]);
+  it('one slow partition, worker or API in its own row', () => {
+    const { partitions, workers, apis } = measure({ partitionMs: 400, workerMs: 60, apiMs: 200, noiseMs: 1 });
+    expect(partitions.map(({ acknowledgement }) => acknowledgement!.typicalMs > 300)).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
     expect(workers.map(({ msPerSeat }) => msPerSeat! > 30)).toEqual([false, false, false, true]);
     expect(apis.map(({ name, response }) => [name, response!.typicalMs > 150])).toEqual([
       ['a', false],
@@ -163,6 +168,21 @@ it('L8 the stages add up to the time of an order, and leave out what the shop do
     gate: 0.5,
   });
   expect(parseSteps('total;dur=5, gate;dur=1', 30)).toEqual({ gate: 1, arrival: 24 });
+});
+
+it('a relay that stands still shows in the stage of the capture, in a figure and in the timeline', () => {
+  const orders = Array.from({ length: 80 }, (_, index) => ({
+    orderId: String(index),
+    orderedAt: 100 * index,
+    acceptedAt: 100 * index + 5,
+  }));
+  const { stages, figures, timeline } = measureSale({
+    ...{ orders, beganAt: 0, sellingMs: 8000, observedUntil: 20_000 },
+    decisions: new Map(orders.map(({ orderId, orderedAt }) => [orderId, { at: orderedAt + 50, isRejected: false }])),
+    captureMs: new Map(orders.map(({ orderId, orderedAt }) => [orderId, orderedAt < 1000 ? 20 : 17_000 - orderedAt])),
+  });
+  expect([stages.at(-1)?.id, figures['noCaptureMs']]).toEqual(['capture', 16_000]);
+  expect(timeline).toMatchObject([{ type: 'capture', fromMs: 1050, toMs: 17_050 }]);
 });
 
 it('counts the wait for the brokers as time in the partition, and a stalled database as time of the worker', () => {

@@ -1,9 +1,10 @@
 /** Turns the orders of a sale, and what the test has seen of the shop, into the tables of a report. Pure. */
 import type { Measurement } from '../../../engine/run-folder/attempt.ts';
+import { lengthOf } from './broker-outages.ts';
 import type { MeasuredSale } from './measured-sale.ts';
 import { membersOf } from './members.ts';
 import { stagesOf, waysOf } from './order-stages.ts';
-import { timelineOf } from './timeline.ts';
+import { captureStallsOf, timelineOf } from './timeline.ts';
 import { batchesByWorker } from './worker-batches.ts';
 
 export function measureSale(
@@ -12,14 +13,17 @@ export function measureSale(
   const { isWithoutLog, workersInDatabase, longestQueryMs, limitedPayments } = sale;
   const batches = batchesByWorker(sale);
   const ways = waysOf(sale, batches);
+  const publishName = isWithoutLog ? 'insert during the request' : sale.acks === '0' && 'sending to the brokers';
+  const [longestCaptureStall] = captureStallsOf(sale);
   const figures = {
+    noCaptureMs: longestCaptureStall && Math.round(lengthOf(longestCaptureStall)),
     limitedPayments,
     machineShare: sale.machineShare,
     ...(!isWithoutLog && { workersInDatabase, longestQueryMs }),
   };
   return {
     stages: stagesOf(ways).map((stage) =>
-      isWithoutLog && stage.id === 'publish' ? { ...stage, name: 'insert during the request' } : stage,
+      publishName && stage.id === 'publish' ? { ...stage, name: publishName } : stage,
     ),
     members: membersOf(sale, ways, batches),
     timeline: timelineOf(sale),

@@ -47,4 +47,8 @@ export interface MeasuredSale extends Period, ShopSigns {
   readonly pids?: ReadonlyMap<string, number>;
   /** Whether the API inserts the orders itself, so that its step `publish` is time in the database. */
   readonly isWithoutLog?: boolean;
+  /** With acks=0, the step `publish` waits for no broker. */
+  readonly acks?: string | undefined;
+  /** From the confirmation to the capture of its payment, by order id. Only if the test can read the database. */
+  readonly captureMs?: ReadonlyMap<string, number> | undefined;
 }

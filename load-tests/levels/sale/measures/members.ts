@@ -100,13 +100,19 @@ function partitionsOf(sale: MeasuredSale, records: readonly OrderRecord[]): Part
 function brokersOf(sale: MeasuredSale, records: readonly OrderRecord[]): Broker[] {
   const { brokers = [], states = [] } = sale;
   const byLeader = Map.groupBy(records, ({ partition, way }) => leaderAt(sale, partition, way.order.acceptedAt));
+  // A broker that is away is never seen to be behind, while the healthy ones wait for it.
+  const wasAway = states.some(({ silent }) => silent.length > 0);
   const inSync = states.flatMap(({ partitions }) => partitions.flatMap(({ isr }) => isr));
   return [...new Set([...brokers.map(({ id }) => id), ...inSync])]
     .map((id): Broker => {
       const own = byLeader.get(id) ?? [];
       const { response = null, behindShare = null } = brokers.find((broker) => broker.id === id) ?? {};
-      const acknowledgement = acknowledgementOf(own);
-      return { name: `broker-${id}`, share: shareOf(own, records), acknowledgement, response, behindShare };
+      return {
+        name: `broker-${id}`,
+        share: shareOf(own, records),
+        response,
+        behindShare: wasAway ? null : behindShare,
+      };
     })
     .sort(byName);
 }

@@ -18,9 +18,10 @@ const STAGE_NAMES: Readonly<Record<StageId, string>> = {
   unknown: 'unknown, such as retries',
   partition: 'waiting in the partition',
   worker: 'worker and database',
+  capture: 'after the ticket: relay and capture',
 };
 
-/** Milliseconds. The stages before the partition add up to `response`, and the others to `wait`. */
+/** Milliseconds. The stages before the partition add up to `response`, and the next two to `wait`. */
 export type Way = Readonly<Record<StageId | 'response' | 'wait', number>> & {
   readonly order: OrderTimes;
   readonly isDecided: boolean;
@@ -48,7 +49,7 @@ export function parseSteps(header = '', requestMs?: number, bankMs?: number): No
 /** Returns the name that an API gives itself in the header `Server-Timing`. */
 export const parseApiName = (header = ''): string | undefined => /\bapi;desc="?([\w.:@-]{1,80})/.exec(header)?.[1];
 
-export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, workers: Batches): Way[] {
+export function waysOf({ orders, decisions, observedUntil, captureMs }: MeasuredSale, workers: Batches): Way[] {
   const readAt = new Map<OrderTimes, number>();
   for (const { seats, from, isDecided } of [...workers.values()].flat())
     for (const { order } of seats) readAt.set(order, Math.max(readAt.get(order) ?? 0, isDecided ? from : Infinity));
@@ -62,7 +63,8 @@ export function waysOf({ orders, decisions, observedUntil }: MeasuredSale, worke
     const wait = Math.max(0, (decidedAt ?? observedUntil) - acceptedAt);
     const partition = Math.min(wait, Math.max(0, (readAt.get(order) ?? 0) - acceptedAt));
     const stages = { generator, arrival, gate, lock, payment, publish, unknown, partition, worker: wait - partition };
-    return { ...stages, response: known + unknown, wait, order, isDecided: decidedAt !== undefined };
+    const capture = captureMs?.get(order.orderId) ?? 0;
+    return { ...stages, capture, response: known + unknown, wait, order, isDecided: decidedAt !== undefined };
   });
 }
 
@@ -83,7 +85,10 @@ export function stagesOf(all: readonly Way[]): OrderStage[] {
   const decided = all.filter(({ isDecided }) => isDecided);
   const sorted = (decided.length > 0 ? decided : all).toSorted((a, b) => a.response + a.wait - b.response - b.wait);
   const isShown = (id: StageId): boolean =>
-    all.some(({ order: { stepsMs = {} } }) => id in stepsMs || ['unknown', 'partition', 'worker'].includes(id));
+    all.some(
+      ({ order: { stepsMs = {} }, [id]: ms }) =>
+        ms > 0 || id in stepsMs || ['unknown', 'partition', 'worker'].includes(id),
+    );
   return (Object.keys(STAGE_NAMES) as StageId[])
     .filter(isShown)
     .map((id) => ({ id, name: STAGE_NAMES[id], ...meansOf(sorted.map((way) => way[id])) }));

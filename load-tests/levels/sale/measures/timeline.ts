@@ -1,11 +1,13 @@
 /** Lists what happened during a sale, in the order of time. Pure. */
 import type { SaleEvent } from '../../../engine/run-folder/sale-facts.ts';
 import { stallsOf, waitsOf } from '../outcomes/confirmations.ts';
-import { type BrokerOutage, lengthOf } from './broker-outages.ts';
+import { type BrokerOutage, lengthOf, type Span } from './broker-outages.ts';
 import type { MeasuredSale, SeenEvent } from './measured-sale.ts';
 
 /** The figure `stallMs` also counts shorter ones. */
 const MIN_STALL_MS = 1000;
+/** The relay and the fulfilment service poll, so captures have longer pauses than decisions. */
+const MIN_CAPTURE_STALL_MS = 3000;
 const MAX_STALLS = 5;
 
 export function timelineOf(sale: MeasuredSale): SaleEvent[] {
@@ -55,10 +57,28 @@ function shrunkIsrs(sale: MeasuredSale): SeenEvent[] {
   });
 }
 
+const longestFirst = (spans: readonly Span[]): Span[] => spans.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+
+/** The times in which confirmed orders waited and no payment was captured, the longest first. */
+export function captureStallsOf({ orders, decisions, captureMs }: MeasuredSale): Span[] {
+  const waits = orders.flatMap(({ orderId }) => {
+    const [from, ms] = [decisions.get(orderId)?.at, captureMs?.get(orderId)];
+    return from === undefined || ms === undefined ? [] : { from, to: from + ms, isDecided: true };
+  });
+  return longestFirst(stallsOf(waits));
+}
+
 function stalls(sale: MeasuredSale): SeenEvent[] {
-  return stallsOf(waitsOf(sale.orders, sale.decisions, sale))
-    .filter((stall) => lengthOf(stall) >= MIN_STALL_MS)
-    .sort((a, b) => lengthOf(b) - lengthOf(a))
-    .slice(0, MAX_STALLS)
-    .map((stall) => ({ type: 'stall', ...stall, text: 'Accepted orders waited, and none was decided.' }));
+  const eventsOf = (spans: readonly Span[], minMs: number, type: SeenEvent['type'], text: string): SeenEvent[] =>
+    spans.slice(0, MAX_STALLS).flatMap((span) => (lengthOf(span) < minMs ? [] : { ...span, type, text }));
+  const ofDecisions = longestFirst(stallsOf(waitsOf(sale.orders, sale.decisions, sale)));
+  return [
+    ...eventsOf(ofDecisions, MIN_STALL_MS, 'stall', 'Accepted orders waited, and none was decided.'),
+    ...eventsOf(
+      captureStallsOf(sale),
+      MIN_CAPTURE_STALL_MS,
+      'capture',
+      'Confirmed orders waited, and no payment was captured.',
+    ),
+  ];
 }

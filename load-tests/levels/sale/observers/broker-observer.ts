@@ -150,20 +150,25 @@ export function compareBrokers(rounds: readonly Round[], now: number): BrokerSig
   }));
 }
 
-/** Pure. Each one lasts from the first to the last round that has shown it, so the real time was a little longer. */
+/** Pure. Each one lasts from the end of the first round to the last round that has shown it, so the real time was a little longer. */
 function stuckReplicas(rounds: readonly Round[]): StuckReplica[] {
   const behind = replicasOf(rounds).flatMap((replicas) => replicas.filter(({ isBehind }) => isBehind));
   return [...Map.groupBy(behind, ({ replica, size }) => `${replica} ${size}`).values()].flatMap(([first, ...later]) => {
     const to = later.at(-1)?.at;
-    return first && to !== undefined ? { broker: first.broker, partition: first.partition, from: first.at, to } : [];
+    return first && to !== undefined
+      ? { broker: first.broker, partition: first.partition, from: Math.min(first.endedAt, to), to }
+      : [];
   });
 }
 
 /** Returns the replicas of each round and partition. */
 function replicasOf(rounds: readonly Round[]) {
   const gaps = rounds.flatMap(({ at, probes }) => {
+    const endedAt = Math.max(
+      ...probes.values().map((one) => (one.sizes && one.sentAt === at ? (one.endedAt ?? at) : at)),
+    );
     const logs = [...probes].flatMap(([broker, { sentAt, sizes }]) =>
-      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ at, broker, partition, size })) : [],
+      sentAt === at ? [...(sizes ?? [])].map(([partition, size]) => ({ at, endedAt, broker, partition, size })) : [],
     );
     return [...Map.groupBy(logs, ({ partition }) => partition).values()].map((replicas) => {
       const largest = Math.max(...replicas.map(({ size }) => size));

@@ -9,7 +9,6 @@ import { type Plan, settingsOfCells } from '../../../engine/plan/plan.ts';
 import { configsOf, type Settings } from '../../../engine/plan/settings.ts';
 import { waitingFigures } from '../../../engine/plan/simulated-waiting.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
-import { sessionProperties } from '../../faults/index.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
 import type { Phase } from '../buyers/generator.ts';
@@ -42,28 +41,14 @@ const LIMITS_OF_THE_DEMO = {
   CLIENT_ADDRESS_HEADER: 'x-forwarded-for',
 };
 
-/** Timeouts that would otherwise make an attempt with a fault take minutes. */
-const shortTimeouts = [
-  {
-    fault: /relay/,
-    variables: { LEASE_MS: '3000' },
-    note: 'With a killed relay, the lease of an outbox row is 3 s instead of 30 s.',
-  },
-  {
-    fault: /add-partitions/,
-    variables: { METADATA_MAX_AGE_MS: '1000' },
-    note: 'With new partitions, clients refresh their metadata every second instead of every 5 s.',
-  },
-  {
-    fault: /api|leader|broker|two|controller|random/,
-    variables: { ORDER_COMPLETION_TIMEOUT_MS: '20000' },
-    note: 'If the booking API or a broker fails, incomplete orders are rejected after 20 s instead of 120 s.',
-  },
-];
+/** That of Compose. */
+export const SESSION_TIMEOUT_MS = 5000;
+const HEARTBEAT_MS = 1000;
 
-export function shortTimeoutsOf(settings: Settings): typeof shortTimeouts {
-  return shortTimeouts.filter(({ fault }) => fault.test(settings.fault));
-}
+export const brokerTimeouts = (sessionTimeoutMs: number): Record<string, string> => ({
+  'broker.session.timeout.ms': String(sessionTimeoutMs),
+  'broker.heartbeat.interval.ms': String(Math.min(HEARTBEAT_MS, Math.floor(sessionTimeoutMs / 4))),
+});
 
 /** From this rate of a spike, the generator needs more than the half of a core that it gets beside the shop on two cores. */
 const YIELDING_RATE = 2000;
@@ -141,14 +126,10 @@ export async function startSaleStack(
       ...(workMs > 0 ? { BATCH_MAX_RECORDS: String(Math.min(500, Math.ceil(WORK_PER_BATCH_MS / workMs))) } : {}),
       BOOKING_MODE: settings.guards === 'all' ? settings.mode : 'unguarded',
       ...(profiles[settings.profile].shops ? {} : { BASKET_HOLD_MS: String(BASKET_HOLD_MS) }),
-      ...Object.fromEntries(shortTimeoutsOf(settings).flatMap((one) => Object.entries(one.variables))),
       ...variables,
     },
     syncs: settings.durability === 'synced',
-    brokerProperties: {
-      ...(failsBroker(settings) ? sessionProperties(settings['session-timeout']) : {}),
-      ...configsOf(settings, 'broker'),
-    },
+    brokerProperties: { ...brokerTimeouts(settings['session-timeout']), ...configsOf(settings, 'broker') },
     onProgress({ step, state, detail }) {
       if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
     },
@@ -191,7 +172,8 @@ type ShareName = keyof typeof SHARES;
 
 /** Any setting or fault of the provider selects the simulated one, because the in-process simulator has none. */
 export function providerOf(settings: Settings): Settings['provider'] {
-  const isChanged = Object.values(simulatorSettingsOf(settings)).some(Boolean) || settings.fault.includes('provider');
+  const isChanged =
+    Object.values(simulatorSettingsOf(settings)).some(Boolean) || /provider|simulator/.test(settings.fault);
   return isChanged ? 'simulated' : settings.provider;
 }
 

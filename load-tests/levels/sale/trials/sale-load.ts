@@ -52,6 +52,7 @@ export interface Aftermath extends Pick<Checked, 'lostOrderIds'> {
   readonly decisions: Decisions;
   readonly observedUntil: number;
   readonly processes: Processes;
+  readonly captureMs?: ReadonlyMap<string, number>;
 }
 
 /** By name. They contain only the generator if the shop runs elsewhere. */
@@ -187,7 +188,10 @@ export class SaleLoad implements AsyncDisposable {
   }
 
   /** The stages, the members and the timeline of a search are those of its lowest step that did not hold. */
-  summarize(load: LoadResult, { decisions, observedUntil, lostOrderIds, processes }: Aftermath): LoadMeasurement {
+  summarize(
+    load: LoadResult,
+    { decisions, observedUntil, lostOrderIds, processes, captureMs }: Aftermath,
+  ): LoadMeasurement {
     const steps = this.#steps;
     const { held, broken } = limitOf({ steps });
     const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
@@ -205,6 +209,8 @@ export class SaleLoad implements AsyncDisposable {
       observedUntil: steps ? lastDecisionBy : observedUntil,
       orders: shown.load.orders.filter(({ orderId }) => !lostOrderIds?.has(orderId)),
       decisions,
+      captureMs,
+      acks: this.#observer.acks.at(-1) ?? this.#settings.acks,
       pids: processes.pids,
       isWithoutLog: this.#settings.mode === 'sync',
     });

@@ -21,6 +21,7 @@ import { saleFigures, saleVerdict, withEffect } from '../verdict/sale-verdict.ts
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { afterReconciliation, withoutLateOrders } from '../verdict/full-audit.ts';
 import type { LoadResult } from '../buyers/generator.ts';
+import { captureTimes } from '../observers/capture-times.ts';
 import { mailFigures } from '../observers/mail-times.ts';
 import { profiles } from '../buyers/profiles.ts';
 import { placeOpeningOrder } from '../shop/opening-order.ts';
@@ -39,6 +40,14 @@ import { eventIdsOf, hallOf, type Venue } from '../venue.ts';
 
 /** Includes cancelled orders, so that the count never falls. */
 const CONFIRMED_ORDERS = `SELECT count(*)::int FROM orders WHERE event_id = ANY($1) AND status IN ('CONFIRMED', 'CANCELLED')`;
+/**
+ * A worker rejects an order whose other seats are not in the log after two minutes. No buyer retries after the sale, so
+ * the audit lets that time pass at once.
+ */
+const AGE_PENDING_ORDERS = `UPDATE orders SET created_at = created_at - interval '2 minutes'
+  WHERE id IN (SELECT id FROM orders WHERE event_id = ANY($1) AND status = 'PENDING'
+    AND created_at BETWEEN now() - interval '2 minutes' AND now() - interval '2 seconds' FOR UPDATE SKIP LOCKED)`;
+const AGE_INTERVAL_MS = 1000;
 const NOT_COUNTED = 'the database does not respond, so confirmed orders are counted only when it is back';
 const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
 /** The services read the events once a second, and then load the hall of a changed one. */
@@ -130,10 +139,10 @@ export class SaleTrial implements Trial {
       // Waits for the previous second, so that a slow response does not change their order.
       const counting = this.#observer.count(CONFIRMED_ORDERS, this.#eventIds);
       const { lag } = this.#observer;
-      reported = Promise.all([counting, this.#faults.smallestIsr(), reported]).then(([count, isr]) => {
+      reported = Promise.all([counting, reported]).then(([count]) => {
         if (count === null && wasCounted) this.#context.onProgress(NOT_COUNTED);
         wasCounted = count !== null;
-        listener.onSecond({ ...event.point, delivered: (count ?? confirmed) - confirmed, lag, isr });
+        listener.onSecond({ ...event.point, delivered: (count ?? confirmed) - confirmed, lag, isr: null });
         confirmed = count ?? confirmed;
       });
     };
@@ -154,7 +163,8 @@ export class SaleTrial implements Trial {
 
   async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
     if (this.#measured === null) throw new Error('The sale has not been measured');
-    const [load, fault] = this.#measured;
+    const [load, record] = this.#measured;
+    const fault = record && { ...record, spans: this.#faults.spansSince(load.beganAt) };
     // The shop may stay open for its turns, and must be idle between them.
     await using _observer = this.#observer;
     const processes = { pids: this.pids(), peakCores };
@@ -162,7 +172,8 @@ export class SaleTrial implements Trial {
     const { definition, openingSeatId, seatIds } = this.#venue;
     // The opening order takes a seat of an event file. A generated hall has an extra one.
     const hall = hallOf(definition ? [openingSeatId, ...seatIds] : seatIds);
-    return { shop: this.#shopSettings(false), hall, ...(await this.#load.checkUnlessStopped(load, processes, audit)) };
+    const measurement = await this.#load.checkUnlessStopped(load, processes, audit);
+    return { shop: this.#shopSettings(false), hall, ...(fault && { fault }), ...measurement };
   }
 
   async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {
@@ -199,6 +210,8 @@ export class SaleTrial implements Trial {
 
   /** Waits as long as the workers make progress. After a timeout, the audit reports what is unfinished. */
   async #waitUntilIdle(signal: AbortSignal): Promise<boolean> {
+    const age = () => query(this.#stack.endpoints.databaseUrl, AGE_PENDING_ORDERS, [this.#eventIds]).catch(() => null);
+    using _ageing = this.#settings.fault === 'none' ? null : setInterval(() => void age(), AGE_INTERVAL_MS);
     for (;;) {
       const decided = await this.#decisions.count();
       if (await waitUntilIdle(this.#stack.endpoints)) return true;
@@ -239,7 +252,8 @@ export class SaleTrial implements Trial {
       reconciled,
       this.#settings,
     );
-    const measurement = this.#load.summarize(load, { ...observed, lostOrderIds });
+    const captureMs = await captureTimes(endpoints.databaseUrl, load.orders);
+    const measurement = this.#load.summarize(load, { ...observed, lostOrderIds, captureMs });
     const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
     const optionalFigures = Object.entries({
       lastRowMs: rows.lastAt === null ? undefined : rows.lastAt - load.beganAt,

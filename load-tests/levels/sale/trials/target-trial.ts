@@ -18,6 +18,7 @@ import type { Decisions } from '../outcomes/confirmations.ts';
 import { hasUndecidedPayments } from '../outcomes/failures.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
+import { captureTimes } from '../observers/capture-times.ts';
 import { mailFigures } from '../observers/mail-times.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import {
@@ -176,7 +177,8 @@ export class TargetTrial implements Trial {
       inStores ??
       (result.counts.undecided === 0 ? 0 : await countLateOrders(this.#eventIds, orders, journal, this.#api));
     const observed = { decisions: decisionsOf(orders), observedUntil, processes };
-    const load = this.#load.summarize(result, { ...observed, lostOrderIds });
+    const captureMs = await captureTimes(this.#access.databaseUrl, orders);
+    const load = this.#load.summarize(result, { ...observed, lostOrderIds, captureMs });
     const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
     const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
     const acksOfLost = this.#observer.acksOf(orders.filter(({ orderId }) => lostOrderIds?.has(orderId)));
