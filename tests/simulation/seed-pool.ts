@@ -81,6 +81,8 @@ function runWorker(
       {
         signal,
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+        // Otherwise the worker would get the options of the test runner.
+        execArgv: [],
       },
     );
     let isDone = false;
