@@ -139,7 +139,7 @@ describe('a rehearsal', () => {
     const limits = ['page', 'place', 'seatMap', 'basket', 'order', 'ticket'].map(
       (step) => `--threshold ${step}P99Ms<2m`,
     );
-    const line = `load --json --target ${target} --seconds 1 --think 0 --mix pairs=1,best=1,leaving=0 --threshold stallMs<2m ${limits.join(' ')} ${options}`;
+    const line = `load --json --target ${target} --seconds 1 --think 0 --mix pairs=1,best=1,leaving=0 ${limits.join(' ')} ${options}`;
     const command = await runCommand('apps/cli/src/main.ts', line.split(' '));
     return command.parseResult() as { exitCode: number; report: string };
   }
@@ -212,7 +212,7 @@ describe('a rehearsal', () => {
   it('fails behind a proxy that delays the files', async () => {
     expect(await rehearse('--event faulty --fans 1', await startProxy(() => sleep(1100, true)))).toMatchObject({
       exitCode: 99,
-      verdict: expect.arrayContaining([expect.stringMatching(/^Missed threshold: p99 of loading the files/)]),
+      verdict: expect.arrayContaining([expect.stringMatching(/^Missed limit: p99 of loading the files/)]),
     });
   });
 

@@ -100,5 +100,5 @@ it('the timeline of a load test says when the database cannot count its orders',
   const args = 'load --rate 10 --seconds 6 --fault stop-postgres@1s --no-build'.split(' ');
   const { output } = await runCommand(SEATLOG, args);
   expect(output).toMatch(/counted only when it is back\n.* confirmed 0\/s/);
-  expect(output).toMatch(/\b(\d+) orders accepted, \1 confirmed/);
+  expect(output).toMatch(/PostgreSQL shut down at 1 s: no ticket for .* 0 were lost/);
 });

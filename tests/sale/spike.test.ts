@@ -38,7 +38,7 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   expect([result.workers.length, result.partitions.length, result.apis.length]).toEqual([1, 4, 1]);
   expect(result).toMatchObject(JSON.parse(readFileSync(join(findRun().path, 'result.json'), 'utf8')));
 
-  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('0 lost');
+  expect(readFileSync(join(findRun().path, 'report.html'), 'utf8')).toContain('0 were lost');
   expect(processesOf(folder)).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** The content of the files in `attempts/`, of `capacities.json` and of `turns.json`. */
+/** The content of the files in `attempts/` and of `capacities.json`. */
 import type { LiveVerdict, OrderStage } from '@seatlog/contracts';
 import type { Simulated } from '@seatlog/view-contracts';
 import type { LatencyFigures } from '../generator/latency-histogram.ts';
@@ -253,23 +253,9 @@ export interface Capacity {
   readonly steps: readonly CapacityStep[];
 }
 
-/** The turn of one value of a list, in which its warm shop gets a short burst of buyers. */
-export interface Turn extends Pick<PlannedAttempt, 'round' | 'cell'> {
-  readonly figures: Readonly<Record<string, number>>;
-  /** Since the start of the run. A turn ends when its shop is idle again. */
-  readonly startMs: number;
-  readonly endMs: number;
-  /** Counts the shops that the value has had, from 1. Runs of earlier releases lack it, and had only one. */
-  readonly shop?: number;
-}
-
 /** Everything that a report needs. */
 export interface Run {
   readonly plan: Plan;
   readonly attempts: readonly Attempt[];
   readonly capacities: readonly Capacity[];
-  /** Only of rounds that all values have finished. Empty if the turns ended before the first such round. */
-  readonly turns?: readonly Turn[];
-  /** Whether the user interrupted a list that would have gone on. */
-  readonly isStopped?: boolean;
 }

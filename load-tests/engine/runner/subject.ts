@@ -2,8 +2,7 @@
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
-import type { TurnPlan } from '../plan/turn-plan.ts';
-import type { CapacityStep, Measurement, SeriesPoint, Turn } from '../run-folder/attempt.ts';
+import type { CapacityStep, Measurement, SeriesPoint } from '../run-folder/attempt.ts';
 import type { SalePhase } from '../run-folder/events.ts';
 
 export interface Level {
@@ -25,8 +24,6 @@ export interface Level {
   estimateBytes?(settings: Settings): number;
   /** The rate at which the search for the capacity starts. Default 100. */
   firstCapacityStep?(settings: Settings): number;
-  /** Whether the trials of all cells can stay open side by side, and take short turns. */
-  takesTurns?(plan: Plan): boolean;
   createSubject(context: SubjectContext): Subject;
 }
 
@@ -80,6 +77,4 @@ export interface Trial extends AsyncDisposable {
    * cores that each used in its busiest seconds.
    */
   evaluate(cpuMs: ReadonlyMap<string, number>, peakCores: ReadonlyMap<string, number>): Promise<Measurement>;
-  /** Generates a short load after `evaluate`, and resolves when all its work is done. */
-  takeTurn?(plan: TurnPlan): Promise<Turn['figures']>;
 }

@@ -182,11 +182,9 @@ export function mainAttempt({ plan: { load }, attempts }: Pick<Run, 'plan' | 'at
   return sorted[Math.floor(sorted.length / 2)];
 }
 
-export function wasInterrupted({ plan, attempts, isStopped }: Omit<Run, 'capacities'>): boolean {
+function wasInterrupted({ plan, attempts }: Omit<Run, 'capacities'>): boolean {
   if (attempts.some(({ status }) => status === 'failed')) return false;
-  return (
-    isStopped === true || attempts.length < plan.order.length || attempts.some(({ isInterrupted }) => isInterrupted)
-  );
+  return attempts.length < plan.order.length || attempts.some(({ isInterrupted }) => isInterrupted);
 }
 
 /** The cells whose fault had no effect in any attempt. */

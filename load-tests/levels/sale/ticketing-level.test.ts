@@ -7,8 +7,6 @@ const level = ticketingLevel();
 const settingsWith = (change: object) => ({ ...defaultSettings, ...level.defaults, ...change }) as Settings;
 
 it.each([
-  [{ key: 'even' }, 'needs --level broker'],
-  [{ rate: 'max' }, 'Use --rate auto'],
   [{ rate: 5000, seconds: 100 }, 'at most 300000 buyers'],
   [{ fault: 'kill-wroker' }, 'Did you mean kill-worker?'],
   [{ fault: 'kill-worker:0' }, 'from 1 to 999'],

@@ -1,10 +1,9 @@
 /** The ticketing level: buyers against the whole application, with an audit of each sale. */
-import { partitionKeyTypes } from '@seatlog/booking';
 import { buildApps } from '@seatlog/local-stack';
 import { CommandError } from '@seatlog/runtime';
 import { checkApiCount, type ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../../engine/plan/plan.ts';
-import { configsOf, type Settings } from '../../engine/plan/settings.ts';
+import type { Settings } from '../../engine/plan/settings.ts';
 import { FAN_FIGURES } from '../../engine/run-folder/rehearsal.ts';
 import type { Level } from '../../engine/runner/subject.ts';
 import { isSpike, parseMix, profiles } from './buyers/profiles.ts';
@@ -16,7 +15,6 @@ import {
   providerOf,
   sharesShop,
   SESSION_TIMEOUT_MS,
-  takesTurns,
   changesMinIsr,
   WARM_UP_SHARE,
 } from './shop/sale-stack.ts';
@@ -36,16 +34,7 @@ const figures = [
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
   ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
   ...['noResponseBuyers', 'heldBackBuyers', 'acceptedAfterLeaving'],
-  ...[
-    'theoryPerSecond',
-    'oneWorkerPerSecond',
-    'beforeFaultP50Ms',
-    'faults',
-    'redeliveredEvents',
-    'restartsWithRedelivery',
-    'idleWorkers',
-    'busiestWorkerShare',
-  ],
+  ...['beforeFaultP50Ms', 'faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],
 ];
 
 /** Without `build`, the sales use the existing build of the apps. `access` is for a plan with a target. */
@@ -65,8 +54,6 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
     // Among cells with the same workers, the fastest comes last, when the processes are warm.
     rankOf: ({ workers, partitions, key }, cells) =>
       sharesShop(cells) ? (key === 'event' ? 1 : Math.min(partitions, workers)) - workers * workers : 0,
-    firstCapacityStep: () => 200,
-    takesTurns,
     createSubject(context) {
       let sales = 0;
       let shops: SaleShops | undefined;
@@ -103,7 +90,7 @@ function sharedOverheadSeconds(settings: Settings, cells: readonly Settings[]): 
 }
 
 function normalize(requested: Settings, external: ExternalServices): Settings {
-  const { brokers, guards, profile, rate, seconds, key } = requested;
+  const { brokers, guards, profile, rate, seconds } = requested;
   const crowd = profile === 'fans' ? 'on' : requested.crowd;
   const settings: Settings = {
     ...requested,
@@ -127,23 +114,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     throw new CommandError(
       'With mode=sync, a restarted booking API forgets its --work-per-seat. Remove that option or the fault.',
     );
-  if (!partitionKeyTypes.some((type) => type === key)) {
-    throw new CommandError(
-      `--key ${key} needs --level broker. The ticketing level has ${partitionKeyTypes.join(', ')}.`,
-    );
-  }
-  if (rate === 'max' || rate === 0)
-    throw new CommandError('Buyers arrive at a fixed rate. Use --rate auto, or a number above 0.');
-  if (rate === 'auto' && (profile === 'queue' || profile === 'fans')) {
-    throw new CommandError('The waiting room hides the capacity that --rate auto searches for. Use a number.');
-  }
-  if (rate !== 'auto' && rate * (seconds + settings['warm-up'] * WARM_UP_SHARE) > MAX_BUYERS) {
+  if (Number(rate) * (seconds + settings['warm-up'] * WARM_UP_SHARE) > MAX_BUYERS) {
     throw new CommandError(`The audit supports at most ${MAX_BUYERS} buyers per sale. Plan a slower or a shorter one.`);
-  }
-  if (Object.keys(configsOf(settings, 'topic')).length > 0) {
-    throw new CommandError(
-      'The application creates its own topics. Use --broker to change their defaults, instead of --topic.',
-    );
   }
   const ofBrokers = saleFaults(settings).filter((fault) => victimOf(fault) === 'broker');
   if (new Set(ofBrokers.map(({ type }) => type === 'broker')).size > 1) {
@@ -168,12 +140,10 @@ function checkDates({ dates, profile, seats }: Settings): void {
 function checkExternal(settings: Settings, external: ExternalServices): void {
   const victims = saleFaults(settings).map(victimOf);
   const fault = (victim: string) => victims.includes(victim) && `--fault ${settings.fault}`;
-  const configs = Object.keys(configsOf(settings, 'broker')).map((name) => `--broker ${name}`);
   const conflicts = {
     BROKERS:
       external.brokers &&
       (fault('broker') ||
-        configs[0] ||
         (settings['replica-distance'] > 0 && '--replica-distance') ||
         (changesMinIsr(settings) && '--min-isr') ||
         (settings['session-timeout'] !== SESSION_TIMEOUT_MS && '--session-timeout')),
@@ -186,7 +156,7 @@ function checkExternal(settings: Settings, external: ExternalServices): void {
     REDIS_URL: external.redisUrl && fault('redis'),
   };
   for (const [variable, flag] of Object.entries(conflicts)) {
-    if (flag) throw new CommandError(`${flag} needs a server that the lab starts. Remove it, or unset ${variable}.`);
+    if (flag) throw new CommandError(`${flag} needs a server that the test starts. Remove it, or unset ${variable}.`);
   }
 }
 

@@ -142,7 +142,6 @@ function conditionsOf(side: string, { plan: { run, load } }: Run, attempts: read
 function completeAttempts({ plan, attempts }: Run): readonly Attempt[] {
   if (plan.load === undefined)
     throw new CommandError(`${plan.run} is a run of the lab, not a load test. Use seatlog lab compare.`);
-  if (plan.cells.length > 1) throw new CommandError(`${plan.run} compares a list of values. Use seatlog lab compare.`);
   const complete = attempts.filter(isComplete);
   if (complete.length > 0) return complete;
   throw new CommandError(`${plan.run} was interrupted or could not run, so it has no result to compare.`);
@@ -205,24 +204,22 @@ function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): Loa
 
 /** The stages of a search are those of a step that differs between two searches. */
 function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], tolerance: number): FigureChange[] {
-  const kind = kindOf({ attempts: later });
+  const kind = kindOf(later);
   const stages = (later[0]?.stages ?? []).filter(({ id }) => id !== 'generator');
   const names = [...COMPARED[kind], ...(kind === 'search' ? [] : [...stages.map(stageFigure), 'cpuMsPerOrder'])];
   const design = { questions: 1, tolerance, asksOnlyIfWorse: true };
-  return changesBetween({ attempts: earlier }, { attempts: later }, names, design).map(
-    ({ name, before, after, interval, answer }) => {
-      const stage = stages.find((one) => stageFigure(one) === name);
-      return {
-        name,
-        label: stage ? `stage "${stage.name}"` : saleLabel(name),
-        before,
-        after,
-        allowed: worstAllowed(name, before, tolerance),
-        interval,
-        answer: answer === 'same' ? 'not worse' : answer === 'undecided' && ROUGH.test(name) ? null : answer,
-      };
-    },
-  );
+  return changesBetween(earlier, later, names, design).map(({ name, before, after, interval, answer }) => {
+    const stage = stages.find((one) => stageFigure(one) === name);
+    return {
+      name,
+      label: stage ? `stage "${stage.name}"` : saleLabel(name),
+      before,
+      after,
+      allowed: worstAllowed(name, before, tolerance),
+      interval,
+      answer: answer === 'same' ? 'not worse' : answer === 'undecided' && ROUGH.test(name) ? null : answer,
+    };
+  });
 }
 
 /** Describes the thresholds of the later test that it missed, and that every earlier repeat would have held. */

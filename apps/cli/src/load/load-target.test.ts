@@ -52,7 +52,9 @@ it('L3 finds a seat that was sold twice, an order that is not confirmed and a wr
   const { code, verdict, stderr, result } = await load(`--target ${url} ${SECOND} --profile hot-seat`);
   expect([code, verdict]).toEqual([
     1,
-    expect.stringMatching(/losses unknown, 1 seat sold twice.*gala:A-1-1 is in 9 /s),
+    expect.stringMatching(
+      /^The check failed: 1 seat sold twice.* 9 got a ticket.* 1 was still waiting.*gala:A-1-1 is in 9 /s,
+    ),
   ]);
   expect(result.orders).toEqual({ accepted: 10, confirmed: 9, lost: null, soldTwice: 1 });
   expect(result.problems.slice(1)).toEqual([
@@ -71,10 +73,12 @@ it('L7 a missed threshold sets the exit code 99, and fails its case in the JUnit
     `--target ${url} ${SECOND} --profile constant ${thresholds} --junit ${file}`,
   );
   expect([code, result.ok]).toEqual([99, false]);
-  expect(verdict).toMatch(/5 of 10 buyers failed.*Missed threshold: .* 50 %, required below 10 %/);
+  expect(verdict).toMatch(
+    /Of 10 buyers, 5 got a ticket.* 5 failed.*p99 to the ticket never.* 50 %, required below 10 %/,
+  );
   expect(result.failures).toMatchObject([{ reason: 'PAYMENT_UNAVAILABLE', requests: 5, buyers: 5 }]);
   expect(readFileSync(file, 'utf8')).toMatch(
-    /tests="3" failures="1".*failedShare&#60;0.1"><failure.*acked&#62;=5"\/>/s,
+    /tests="7" failures="3".*failedShare&#60;0.1"><failure.*acked&#62;=5"\/>/s,
   );
 });
 
@@ -94,7 +98,7 @@ it.each(['load.xml', 'report.html.part'])('prints the result if %s cannot be wri
   const { url } = await fakeShop({ refuses: block });
   const line = `--target ${url} ${SECOND} --profile constant --junit ${junit}`;
   const { code, stderr, result } = await load(line, {}, results);
-  expect([code, stderr]).toEqual([2, expect.stringMatching(new RegExp(`10 orders accepted.*${name}`, 's'))]);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(new RegExp(`10 got a ticket.*${name}`, 's'))]);
   expect(result).toMatchObject({ ok: false, exitCode: 2, orders: { accepted: 10 } });
 });
 
@@ -129,33 +133,33 @@ it('L19 L20 shows a slow worker from outside, and the comparison with a fast one
     expect(result.tests).toHaveLength(2),
   );
   const { code, verdict, result } = await load(`--target ${slow.url} ${line} --name after`, {}, results);
-  expect([code, result.keptUp, result.orders.confirmed]).toEqual([99, false, 10]);
-  expect(verdict).toMatch(/p50 to the confirmation.*The workers did not keep up/);
+  expect([code, result.buyers.ticket]).toEqual([99, 10]);
+  expect(verdict).toMatch(/Missed limit: p50 to the ticket/);
   expect(readFileSync(result.report, 'utf8')).toContain('backlog');
   const comparison = await load('compare before after', {}, results);
   expect([comparison.code, comparison.result.ok]).toEqual([99, false]);
   // Single tests on a busy machine decide nothing about their rates, but the threshold counts on any machine.
   expect(comparison.verdict).toMatch(
-    /Only the later test missed a threshold: p50 to the confirmation.*The settings differ: target/,
+    /Only the later test missed a limit: p50 to the ticket.*The settings differ: target/,
   );
 });
 
-it('L19 a rate at which the backlog grows is above the limit', { tags: 'long' }, async () => {
+it('L19 a rate at which the tickets come too late is above the limit', { tags: 'long' }, async () => {
   const { url } = await fakeShop({ msPerOrder: 400, seats: 20 });
   const { code, result } = await load(
     `--target ${url} --event gala --find-limit --rate 12 --seconds 1 --profile constant --mix pairs=0`,
   );
   expect([code, result.steps[0].missed]).toMatchObject([
     99,
-    expect.arrayContaining([expect.objectContaining({ name: 'backlogGrowthShare' })]),
+    expect.arrayContaining([expect.objectContaining({ name: 'confirmP99Ms' })]),
   ]);
 });
 
-it('L8 names a hall that sells out, before the run and in its verdict', async () => {
+it('L8 warns of a hall that sells out, and counts its late buyers as turned away', async () => {
   const { url } = await fakeShop({ seats: 5 });
   const { code, verdict, stdout } = await load(`--target ${url} ${SECOND} --profile constant --mix pairs=0`);
   expect(stdout).toContain('! The hall will sell out: 10 buyers want about 10 seats, and 5 are free');
-  expect([code, verdict]).toEqual([99, expect.stringMatching(/Missed threshold: .*no free seat 50 %/)]);
+  expect([code, verdict]).toEqual([0, expect.stringContaining('5 got a ticket, 5 were turned away')]);
 });
 
 it('L21 an interrupted test reports what it has measured', async () => {
@@ -170,10 +174,11 @@ it('L21 an interrupted test reports what it has measured', async () => {
   const result = jsonOf(readFileSync(join(path, 'result.json'), 'utf8'));
   expect([code, stdout]).toEqual([
     130,
-    expect.stringMatching(/^! \d+ orders accepted.*The test was interrupted.*p99[^{]*$/s),
+    expect.stringMatching(/^! The test was interrupted.*Of \d+ buyers, \d+ got a ticket.*p99[^{]*$/s),
   ]);
   expect(result).toMatchObject({ ok: false, outcome: 'interrupted', orders: { lost: null } });
   expect(result.figures.buyers).toBeLessThan(150);
+  expect(Object.values<number>(result.buyers).reduce((a, b) => a + b)).toBe(result.figures.buyers);
   expect(readFileSync(join(path, 'report.html'), 'utf8')).toContain('The test was interrupted');
   expect(readFileSync(`${results}/junit.xml`, 'utf8')).toContain('failures="1"');
 });

@@ -131,12 +131,6 @@ export class FaultInjector implements Disposable {
       .sort((a, b) => a.fromMs - b.fromMs);
   }
 
-  /** Stops those of these processes that are running, and does not restart them. */
-  async keepDown(names: readonly string[]): Promise<void> {
-    const running = this.#processes.filter(({ status }) => status.state === 'running' && names.includes(status.name));
-    await Promise.all(running.map((process) => process.stop()));
-  }
-
   [Symbol.dispose](): void {
     this.#stopping.abort();
     this.#target?.[Symbol.dispose]();

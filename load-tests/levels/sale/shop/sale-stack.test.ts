@@ -7,7 +7,6 @@ import { brokerTimeouts, yieldsToGenerator } from './sale-stack.ts';
 it.each([
   [{ crowd: 'on', rate: 3000 }, true],
   [{ crowd: 'on', rate: 300 }, false],
-  [{ crowd: 'on', rate: 'auto' }, false],
   [{ crowd: 'on', rate: 3000, profile: 'fans' }, false],
   [{ crowd: 'off', rate: 3000 }, false],
 ] as const)('lowers the priority of the shop only for a large spike: %o', (settings, isLowered) => {

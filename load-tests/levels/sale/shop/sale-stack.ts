@@ -1,12 +1,10 @@
 /** Starts the system for one sale. */
-import { totalmem } from 'node:os';
 import { reservationEvents } from '@seatlog/booking';
 import { createClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
-import { type Plan, settingsOfCells } from '../../../engine/plan/plan.ts';
-import { configsOf, type Settings } from '../../../engine/plan/settings.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
 import { waitingFigures } from '../../../engine/plan/simulated-waiting.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
@@ -27,8 +25,6 @@ const SEARCH_SEATS = 100_000;
 export const MAX_SEATS = 200_000;
 /** More seats than requested, so that buyers are not rejected because the event is sold out. */
 const SPARE_SEATS = 1.05;
-/** With `--rate auto`, the halls are created before the rate is known. */
-const AUTO = { rate: 3000, warmUpSeconds: 30 };
 /** The warm-up continues until its rate is steady. */
 const EXTRA_WARM_UP_SECONDS = 5;
 
@@ -59,7 +55,7 @@ export function yieldsToGenerator(settings: Settings): boolean {
 }
 
 export function plannedBuyers({ rate }: Settings, seconds: number): number {
-  return (typeof rate === 'number' ? rate : AUTO.rate) * seconds;
+  return Number(rate) * seconds;
 }
 
 export type Venues = Readonly<Record<Phase, Venue>>;
@@ -70,7 +66,7 @@ export function seatsFor(settings: Settings, seconds: number): number {
 }
 
 export function createVenues(eventId: string, settings: Settings, load?: LoadPlan, ownHall?: Venue): Venues {
-  const warmUpSeconds = settings['warm-up'] + (settings.rate === 'auto' ? AUTO.warmUpSeconds : EXTRA_WARM_UP_SECONDS);
+  const warmUpSeconds = settings['warm-up'] + EXTRA_WARM_UP_SECONDS;
   const seats =
     settings.seats ||
     (profiles[settings.profile].seats ??
@@ -129,7 +125,7 @@ export async function startSaleStack(
       ...variables,
     },
     syncs: settings.durability === 'synced',
-    brokerProperties: { ...brokerTimeouts(settings['session-timeout']), ...configsOf(settings, 'broker') },
+    brokerProperties: brokerTimeouts(settings['session-timeout']),
     onProgress({ step, state, detail }) {
       if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
     },
@@ -194,24 +190,6 @@ function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
     webhooksForRequests: Object.keys(shares).some((name) => name.endsWith('webhooks')),
     ...Object.fromEntries(names.map((name) => [SHARES[name], shares[name] ?? 0])),
   };
-}
-
-/** The memory that a machine needs for each shop that it keeps warm, including room for other programs. */
-const BYTES_PER_SHOP = 2.5 * 2 ** 30;
-/** Even an idle shop takes some CPU time from the one whose turn it is. */
-const MAX_WARM_SHOPS = 5;
-
-/** Whether each value of a list can keep a shop of its own for short turns. Only a steady load can be cut into turns. */
-export function takesTurns(plan: Plan): boolean {
-  const cells = settingsOfCells(plan);
-  const { curve, event, findsLimit } = plan.load ?? {};
-  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  return (
-    [curve, event, findsLimit, ...Object.values(externalServices())].every((one) => one === undefined) &&
-    cells.every(({ profile, rate, seats }) => profile === 'constant' && rate !== 'auto' && seats === 0) &&
-    waitingFigures('ticketing', cells).length === 0 &&
-    cells.length <= Math.min(MAX_WARM_SHOPS, memory / BYTES_PER_SHOP)
-  );
 }
 
 /** What a running shop can change. It can only stop workers, so the cells with the most workers come first. */

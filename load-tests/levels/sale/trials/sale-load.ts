@@ -108,8 +108,7 @@ export class SaleLoad implements AsyncDisposable {
     const { bookingApiUrl, operatorSecret, venues } = job;
     this.#sale = { bookingApiUrl, operatorSecret, eventIds: eventIdsOf(venues.measurement) };
     const buyers = (curve === undefined ? Number(rate) * seconds : curveSchedule(curve).count) * (demand?.sales ?? 1);
-    const warning =
-      plan.load && rate !== 'auto' && sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
+    const warning = sellOutWarning(this.#settings, buyers, demand?.freeSeats ?? this.#seats);
     if (warning) onProgress(warning);
     const queue = this.#observer.shortAcceptQueue;
     if (queue) onProgress(`! This machine lets only ${queue.size} new connections wait. ${acceptQueueRemedy(queue)}`);
@@ -176,7 +175,6 @@ export class SaleLoad implements AsyncDisposable {
       signal.throwIfAborted();
       return await abortable(check(signal), signal);
     } catch (error) {
-      if (!signal.aborted && this.#context.plan.load === undefined) throw error;
       const end = signal.aborted ? ({ isInterrupted: true } as const) : { checkError: errorMessage(error) };
       const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
       await settle(this.#decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);

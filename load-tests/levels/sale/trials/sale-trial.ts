@@ -9,8 +9,7 @@ import { BookingApi } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
-import type { TurnPlan } from '../../../engine/plan/turn-plan.ts';
-import type { CapacityStep, FaultRecord, Measurement, ShopSettings, Turn } from '../../../engine/run-folder/attempt.ts';
+import type { CapacityStep, FaultRecord, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
 import { quantileOf } from '../../../engine/statistics/attempt-figures.ts';
 import { median } from '../../../engine/statistics/median.ts';
@@ -31,8 +30,7 @@ import { hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
-import { failsBroker, plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
-import { SaleTurns } from './sale-turns.ts';
+import { plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
 import { ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
 import { WorkerCounters } from '../observers/worker-counters.ts';
@@ -58,8 +56,6 @@ const SAMPLE_CONNECTIONS = 4;
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
 const CROWD_SESSIONS = 50;
-/** These give way to the orders of a spike. Waiting for their backlog after each turn would take longer than the turns. */
-const BACKGROUND_SERVICES = ['fulfilment', 'event-statistics', 'console'];
 
 export class SaleTrial implements Trial {
   readonly #resources = new AsyncDisposableStack();
@@ -78,7 +74,6 @@ export class SaleTrial implements Trial {
   readonly #samples: OrderWatcher;
   readonly #decisions: DecisionSource;
   readonly #load: SaleLoad;
-  readonly #turns: SaleTurns;
   readonly #openingOrders = new Journal();
   #hasRehearsed = false;
   #measured: readonly [LoadResult, FaultRecord | null] | null = null;
@@ -98,13 +93,10 @@ export class SaleTrial implements Trial {
     const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
     this.#api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
     this.#samples = this.#resources.use(new OrderWatcher(this.#api));
-    // An experiment measures the CPU time of the brokers, which the requests of the observer would add to. With
-    // a fault of the brokers, it matters more to see what happens to them.
-    const access = { databaseUrl, brokers: context.plan.load || failsBroker(settings) ? brokers : undefined };
+    const access = { databaseUrl, brokers };
     this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
     this.#decisions = storedDecisions(databaseUrl, this.#eventIds, this.#observer.databaseClock);
     this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
-    this.#turns = new SaleTurns(stack.endpoints, settings, this.#load, this.#observer.databaseClock);
   }
 
   pids(): ReadonlyMap<string, number> {
@@ -112,8 +104,8 @@ export class SaleTrial implements Trial {
     return new Map(running.map(([name, { pid }]) => [name, pid])).set('generator', this.#load.generator.pid);
   }
 
-  offer(rate: number, seconds: number, purpose: 'warm-up' | 'capacity'): Promise<CapacityStep> {
-    return this.#rehearse(purpose === 'warm-up' ? Math.ceil(rate * WARM_UP_SHARE) : rate, seconds);
+  offer(rate: number, seconds: number): Promise<CapacityStep> {
+    return this.#rehearse(Math.ceil(rate * WARM_UP_SHARE), seconds);
   }
 
   async measure(rate: number, listener: MeasurementListener): Promise<void> {
@@ -165,8 +157,6 @@ export class SaleTrial implements Trial {
     if (this.#measured === null) throw new Error('The sale has not been measured');
     const [load, record] = this.#measured;
     const fault = record && { ...record, spans: this.#faults.spansSince(load.beganAt) };
-    // The shop may stay open for its turns, and must be idle between them.
-    await using _observer = this.#observer;
     const processes = { pids: this.pids(), peakCores };
     const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, processes, signal);
     const { definition, openingSeatId, seatIds } = this.#venue;
@@ -174,13 +164,6 @@ export class SaleTrial implements Trial {
     const hall = hallOf(definition ? [openingSeatId, ...seatIds] : seatIds);
     const measurement = await this.#load.checkUnlessStopped(load, processes, audit);
     return { shop: this.#shopSettings(false), hall, ...(fault && { fault }), ...measurement };
-  }
-
-  async takeTurn(plan: TurnPlan): Promise<Turn['figures']> {
-    this.#load.generator.onEvent = () => undefined;
-    this.#faults.onMessage = () => undefined;
-    if (plan.isOverload) await this.#faults.keepDown(BACKGROUND_SERVICES);
-    return this.#turns.take(plan, this.#context.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
