@@ -38,7 +38,7 @@ const LETTERS_OF_SEAT = /^([\p{Lu}\p{Ll}]{1,2}|[IVXL]+)$/u;
 
 /** Returns the doubts by the index of their line. */
 export function findStrayLines(lines: readonly SeatLine[]): Map<number, Doubt> {
-  const list = new SeatLines(lines.map(toEntry));
+  const list = new SeatLines(toEntries(lines));
   const doubts = new Map<number, Doubt>();
   for (const [index, entry] of list.entries.entries()) {
     const doubt = list.doubtOfLoneLine(index) ?? list.doubtOfText(entry) ?? list.doubtOfSum(entry);
@@ -47,15 +47,22 @@ export function findStrayLines(lines: readonly SeatLine[]): Map<number, Doubt> {
   return doubts;
 }
 
-function toEntry({ seat, level }: SeatLine): Entry {
-  const [, digits] = /^\D*(\d{1,3}(?:[.,'’ ]\d{3})+|\d+)\D*$/.exec(seat.seatLabel) ?? [];
-  const section = `section ${level}\n${seat.sectionLabel}`;
-  return {
-    seat,
-    level,
-    number: digits === undefined ? null : Number(digits.replaceAll(/\D/g, '')),
-    groups: [`${section}\n${seat.rowLabel}`, section, `level ${level}`, `category ${seat.category}`, WHOLE_LIST],
-  };
+/** Lines of one row and category share their keys, which would otherwise need more memory than the seats. */
+function toEntries(lines: readonly SeatLine[]): Entry[] {
+  const known = new Map<string, Entry['groups']>();
+  return lines.map(({ seat, level }) => {
+    const [, digits] = /^\D*(\d{1,3}(?:[.,'’ ]\d{3})+|\d+)\D*$/.exec(seat.seatLabel) ?? [];
+    const section = `section ${level}\n${seat.sectionLabel}`;
+    const row = `${section}\n${seat.rowLabel}`;
+    const groups = known.getOrInsertComputed(`${row}\n${seat.category}`, () => [
+      row,
+      section,
+      `level ${level}`,
+      `category ${seat.category}`,
+      WHOLE_LIST,
+    ]);
+    return { seat, level, number: digits === undefined ? null : Number(digits.replaceAll(/\D/g, '')), groups };
+  });
 }
 
 function tally(entries: readonly Entry[]): Map<string, Tally> {
@@ -104,7 +111,9 @@ class SeatLines {
       if (previous?.groups[0] === groups[0] && step <= 2) this.#regularRows.add(groups[0]);
     }
     const regular = entries.filter((entry) => this.#isRegular(entry));
-    for (const { groups, seat } of regular) this.#kinds.add(`${groups[1]}\n${kindOfRow(seat.rowLabel)}`);
+    for (const [index, { groups, seat }] of regular.entries()) {
+      if (groups !== regular[index - 1]?.groups) this.#kinds.add(`${groups[1]}\n${kindOfRow(seat.rowLabel)}`);
+    }
     this.#all = tally(entries);
     this.#regular = tally(regular);
     this.#numbered = tally(entries.filter(({ seat }) => /^\d+$/.test(seat.seatLabel)));
