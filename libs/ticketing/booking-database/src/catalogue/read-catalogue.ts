@@ -111,11 +111,11 @@ export async function readHall(database: BookingDatabase, eventId: string): Prom
 }
 
 /** The seats are those that are not removed, in the order of the hall. */
-export interface HallRows extends Pick<Selectable<EventsTable>, 'sections' | 'drawing'> {
+interface HallRows extends Pick<Selectable<EventsTable>, 'sections' | 'drawing'> {
   readonly seats: readonly Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>[];
 }
 
-export function toHall({ sections, drawing, seats }: HallRows): Hall {
+function toHall({ sections, drawing, seats }: HallRows): Hall {
   const described = new Map(sections.map((section) => [section.name, section]));
   const groups = [...Map.groupBy(seats, ({ section }) => section)].map(([name, ofSection]) => ({
     section: { name, ...described.get(name), ...(ofSection[0]?.ordinal === null ? { hasGaps: true } : {}) },
