@@ -122,7 +122,7 @@ export class Spike {
       this.leftOrdersOpen = line.orders.accepted > (line.orders.confirmed ?? 0) + lateRejections;
       this.#arrived = arrived;
       if (this.#stopping.signal.aborted) return;
-      this.#turnedAway = line.figures['soldOutBuyers'] ?? 0;
+      this.#turnedAway = line.buyers && line.buyers.turnedAway - lateRejections;
       this.#update({ state: 'finished', outcome: line.verdict.join(' ') });
     } else if (line.type === 'planned') {
       this.#orders = new FileTail(join(this.#results, line.run, 'orders.jsonl'));
