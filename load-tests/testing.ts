@@ -1,6 +1,6 @@
 /** The parts of the lab that only tests use from outside. */
 export { steadyNow } from './engine/generator/steady-clock.ts';
-export { runWithAllCharts } from './engine/testing/synthetic-run.ts';
+export { runWithAllCharts, syntheticList } from './engine/testing/synthetic-run.ts';
 export { halveLog } from './levels/faults/index.ts';
 export { Generator } from './levels/sale/buyers/generator.ts';
 export { BrokerObserver } from './levels/sale/observers/broker-observer.ts';

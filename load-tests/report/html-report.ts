@@ -37,7 +37,7 @@ import {
   problems,
   runNotes,
 } from './sentences.ts';
-import { stageBars } from './stage-charts.ts';
+import { stageTable } from './stage-charts.ts';
 import { figureRows } from './tables.ts';
 
 const MAX_LISTED_ATTEMPTS = 50;
@@ -89,7 +89,7 @@ export function htmlReport(summary: RunSummary): Markup {
       stages &&
         section(
           { title: 'Where the time went', guide: largestStages(stages).join(' '), isWide: true },
-          stageBars(stages),
+          htmlTable('Where the time went', stageTable(stages)),
         ),
       allFigures(summary),
     ],

@@ -9,18 +9,26 @@ const SYMBOLS = ['circle', 'square', 'triangle', 'diamond', 'cross', 'star'] as 
 const GLYPHS = ['●', '■', '▲', '◆', '✚', '★'];
 export const MAX_SERIES = SYMBOLS.length;
 const MAX_SYMBOLS_PER_LINE = 8;
-const WIDTH = 380;
+export const WIDTH = 380;
 /** A file has no style sheet, so it gets the light colours of report.css. */
 const FILE_COLOURS: Readonly<Record<string, string>> = {
-  ...{ bad: '#b3201b', 'series-1': '#0072b2', 'series-2': '#c98500', 'series-3': '#009e73' },
+  ...{ paper: '#fff', bad: '#b3201b', 'series-1': '#0072b2', 'series-2': '#c98500', 'series-3': '#009e73' },
   ...{ 'series-4': '#b85c90', 'series-5': '#d55e00', 'series-6': '#5d5952' },
 };
 const FILE_MARGIN = 12;
-const LINE_HEIGHT = 15;
+const LINE_HEIGHT = 14;
+/** Matches as many words as fit into a line of a file. */
+const FILE_LINE = /\S.{0,64}(?=\s|$)|\S{1,65}/g;
 
-export const colour = (index: number): string => `var(--series-${index + 1})`;
+export const colour = (index: number): string => `var(--series-${(index % MAX_SERIES) + 1})`;
 
-export const symbol = (index: number): (typeof SYMBOLS)[number] => SYMBOLS[index] ?? 'circle';
+/** When the colours repeat, each comes with another symbol. */
+const shapeOf = (index: number): number => (index + Math.floor(index / MAX_SERIES)) % MAX_SERIES;
+
+export const symbol = (index: number): (typeof SYMBOLS)[number] => SYMBOLS[shapeOf(index)] ?? 'circle';
+
+export const glyph = (index: number): Markup =>
+  html`<i aria-hidden="true" style="color:${colour(index)}">${GLYPHS[shapeOf(index)]}</i>`;
 
 /** A line has a gap where y is NaN. */
 export type Point = readonly [x: number | string, y: number];
@@ -44,19 +52,15 @@ export function lines(series: readonly (readonly Point[])[]): Plot.Markish[] {
 }
 
 export function legend(names: readonly string[]): Markup {
-  const entries = names.map(
-    (name, index) =>
-      html`<span><i aria-hidden="true" style="color:${colour(index)}">${GLYPHS[index]}</i> ${name}</span>`,
-  );
-  return html`<p class="legend">${entries}</p>`;
+  return html`<p class="legend">${names.map((name, index) => html`<span>${glyph(index)} ${name}</span>`)}</p>`;
 }
 
 export function formatTick(value: number): string {
   return value >= 1000 ? `${formatNumber(value / 1000)}k` : formatNumber(value);
 }
 
-/** The chart is as wide as a phone. Wider pages show several side by side. `names` are the legend of its file. */
-export function plot(label: string, options: Plot.PlotOptions, names: readonly string[] = []): Markup {
+/** The chart is as wide as a phone. Wider pages show several side by side. `names` and `note` explain its file. */
+export function plot(label: string, options: Plot.PlotOptions, names: readonly string[] = [], note = ''): Markup {
   const svg = Plot.plot({
     document: parseHTML('<html></html>').document,
     width: WIDTH,
@@ -76,22 +80,28 @@ export function plot(label: string, options: Plot.PlotOptions, names: readonly s
   svg.setAttribute('aria-label', label);
   const roundCoordinates = (attribute: string): string => attribute.replace(/(\.\d)\d+/g, '$1');
   const markup = String(svg.outerHTML).replace(/ (d|transform|[xy][12]?|width|height)="[^"]*"/g, roundCoordinates);
-  return { markup, charts: [{ title: label, svg: svgFile(label, names, markup, Number(svg.getAttribute('height'))) }] };
+  return {
+    markup,
+    charts: [{ title: label, svg: svgFile(label, names, note, markup, Number(svg.getAttribute('height'))) }],
+  };
 }
 
-/** Puts the title and the legend above a chart, on white. */
-function svgFile(title: string, names: readonly string[], markup: string, chartHeight: number): string {
-  const yOf = (line: number): number => FILE_MARGIN + LINE_HEIGHT * line;
-  const top = yOf(names.length + 1) + FILE_MARGIN / 2;
-  const [width, height] = [WIDTH + 2 * FILE_MARGIN, top + chartHeight + FILE_MARGIN];
-  const entries = names.map(
-    (name, index) =>
-      html`<text x="${FILE_MARGIN}" y="${yOf(index + 2)}"><tspan fill="${colour(index)}">${GLYPHS[index]}</tspan> ${terminalText(name)}</text>`,
-  );
-  const chart = markup.replace('<svg ', '<svg overflow="visible" ');
+/** Puts the title, the note and the legend above a chart, on white. */
+function svgFile(title: string, names: readonly string[], note: string, markup: string, chartHeight: number): string {
+  const wrapped = (text: string): string[] => terminalText(text).match(FILE_LINE) ?? [];
+  const texts = [
+    ...wrapped(title).map((line) => html`<tspan font-weight="bold">${line}</tspan>`),
+    ...wrapped(note),
+    ...names.map(
+      (name, index) => html`<tspan fill="${colour(index)}">${GLYPHS[shapeOf(index)]}</tspan> ${terminalText(name)}`,
+    ),
+  ].map((text, line) => html`<text y="${LINE_HEIGHT * (line + 0.5)}">${text}</text>`);
+  const top = LINE_HEIGHT * texts.length;
+  const [width, height] = [WIDTH + 2 * FILE_MARGIN, top + chartHeight + 2 * FILE_MARGIN];
+  const chart = markup.replace('<svg ', `<svg overflow="visible" y="${top}" `);
   const file = html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${2 * width}" height="${2 * height}" font-family="sans-serif" font-size="10" color="#1b1a18">
-    <rect width="100%" height="100%" fill="#fff"/><text x="${FILE_MARGIN}" y="${yOf(1)}" font-size="11" font-weight="bold">${terminalText(title)}</text>
-    ${entries}<g transform="translate(${FILE_MARGIN} ${top})">${{ markup: chart }}</g></svg>
+    <rect width="100%" height="100%" fill="#fff"/>
+    <g transform="translate(${FILE_MARGIN} ${FILE_MARGIN})">${texts}${{ markup: chart }}</g></svg>
   `;
   return file.markup.replace(/var\(--([\w-]+)\)/g, (_, name: string) => FILE_COLOURS[name] ?? 'currentColor');
 }

@@ -37,7 +37,7 @@ const loadFormats: Formats<LoadResult> = {
 };
 
 const studyFormats: Formats<StudyResult> = {
-  html: ({ questions: [first] }) => (first?.result ? loadFormats.html(first.result) : {}),
+  html: async (study) => filesOf((await loadPages()).htmlStudyReport(study)),
   md: (study) => ({ 'report.md': markdownStudyReport(study) }),
   csv: (study) => ({ 'result.csv': studyCsv(study) }),
   jsonl: (study) => ({ 'result.json': `${resultJson(study)}\n` }),

@@ -2,22 +2,21 @@
 import type { OrderStage } from '@seatlog/contracts';
 import { sum } from '../engine/statistics/sum.ts';
 import { formatValue } from './labels.ts';
-import { html, type Markup } from './markup.ts';
 import type { Table } from './tables.ts';
 
 const COLUMNS = { typicalMs: 'typical order', slowMs: 'slowest 5 %' } as const;
 const TEXT_WIDTH = 16;
 
 /** `from` and `width` are shares of the total. */
-function waterfalls(stages: readonly OrderStage[]) {
+export function waterfalls(stages: readonly OrderStage[]) {
   return (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((column) => {
     const times = stages.map((stage) => stage[column]);
     const total = sum(times) || 1;
     const bars = times.map((ms, index) => ({
+      name: stages[index]?.name,
       time: formatValue('Ms', ms),
       from: sum(times.slice(0, index)) / total,
       width: ms / total,
-      isLongest: ms === Math.max(...times),
     }));
     return { title: COLUMNS[column], total: formatValue('Ms', sum(times)), bars };
   });
@@ -36,19 +35,4 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
   ]);
   const header = ['stage', ...columns.map(({ title }) => title)];
   return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
-}
-
-export function stageBars(stages: readonly OrderStage[]): Markup {
-  const percent = (share: number): string => `${(100 * share).toFixed(1)}%`;
-  const charts = waterfalls(stages).map(({ title: whose, total, bars }) => {
-    const rows = bars.map(
-      (
-        { time, from, width, isLongest },
-        index,
-      ) => html`<tr class="${isLongest && 'longest'}"><th scope="row">${stages[index]?.name}
-        <td>${time}<td><i style="margin-left:${percent(from)};width:${percent(width)}"></i>`,
-    );
-    return html`<table class="stages"><caption>${whose}: ${total}</caption>${rows}</table>`;
-  });
-  return html`<div class="panels halves">${charts}</div>`;
 }

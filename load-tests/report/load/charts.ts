@@ -1,44 +1,85 @@
 /** The charts of a load test. */
 import * as Plot from '@observablehq/plot';
+import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { MAX_POINTS } from '../detail-charts.ts';
-import { formatMs, formatValue, optional } from '../labels.ts';
-import { type Content, foldedTable, html, type Markup, section } from '../markup.ts';
-import { colour, legend, lines, panels, plot, type Point } from '../plot.ts';
-import type { ValueRow } from './comparison.ts';
+import { formatMs, optional } from '../labels.ts';
+import { type Content, foldedTable, html, section } from '../markup.ts';
+import { colour, panels, plot } from '../plot.ts';
+import { waterfalls } from '../stage-charts.ts';
+import type { LoadResult } from './result.ts';
 import type { Second, TestResult } from './test-result.ts';
+import { type Line, momentsOf, type Reader, timeChart } from './time-chart.ts';
 
-/** A backlog of one order must not fill its chart. */
-const MIN_AXIS_END = 10;
-const BAR_HEIGHT = 22;
-/** Workers confirm in batches, and a queue admits in rounds, so single seconds cannot be compared. */
-const SMOOTHED_SECONDS = 3;
+/** Names the question and the test of a chart, because their files share a folder. */
+export type Scope = readonly string[];
 
-type Reader = (point: Second, all: readonly Second[]) => number | null | undefined;
+const TICKET_LIMIT = /^confirm(P\d+|Max)Ms$/;
+const BAR_HEIGHT = 18;
 
-interface LineChart {
-  readonly title: string;
-  readonly unit: 'per second' | 'count' | 'time';
-  readonly series: Readonly<Record<string, Reader>>;
-  /** Whether it is drawn if all its series have a value. Default: if any has. */
-  readonly needsAll?: true;
+const failedRequests: Reader = ({ failures }) => failures && sum(Object.values(failures));
+const WITHOUT_TICKET = {
+  failed: ({ failedBuyers }: Second) => failedBuyers,
+  lost: ({ lostBuyers }: Second) => lostBuyers,
+};
+
+/** The runs of earlier releases have only the longest wait of the orders that were confirmed in a second. */
+const timeToTicket: Reader = ({ ticketP99Ms, longestTicketMs, longestMs }) =>
+  ticketP99Ms === undefined ? longestMs : ticketP99Ms === NEVER_MS ? longestTicketMs : ticketP99Ms;
+
+/** One line for each value of a list, or else for each test. */
+export function ticketChart(result: LoadResult, scope: Scope): Content {
+  const { comparison, tests } = result;
+  const shown = comparison
+    ? comparison.values.flatMap(({ value, repeat, label, met }) =>
+        tests
+          .filter((test) => test.value === value && test.repeat === repeat)
+          .map((test) => ({ test, name: `${label} ${met ? '✓' : '✗'}` })),
+      )
+    : (tests.length > 0 ? tests : [result]).map((test) => ({
+        test,
+        name: tests.length > 0 ? `test ${test.repeat}` : 'buyers',
+      }));
+  const hasFigure = (second: Second): boolean =>
+    [timeToTicket, ...Object.values(WITHOUT_TICKET)].some((read) => read(second));
+  const faults = shown.flatMap(({ test }) => test.faults);
+  // The last tickets can come long after the last buyer.
+  const end = Math.max(0, ...shown.map(({ test }) => test.seconds.findLastIndex(hasFigure) + 1));
+  if (end === 0) return null;
+  const lines = shown.map(
+    ({ name, test }): Line => ({ name, seconds: test.seconds.slice(0, end), read: timeToTicket }),
+  );
+  const thresholds = shown.flatMap(({ test }) => test.thresholds.filter(({ name }) => TICKET_LIMIT.test(name)));
+  const limits = [...Map.groupBy(thresholds, ({ name }) => name)].map(([name, same]) => {
+    const values = [...new Set(same.map(({ limit }) => limit))];
+    const range = [...new Set([Math.min(...values), Math.max(...values)].map(formatMs))].join(' to ');
+    return { label: `limit for ${name.replace(TICKET_LIMIT, '$1').toLowerCase()}: ${range}`, values };
+  });
+  const seconds = lines.flatMap((line) => line.seconds);
+  const note = [
+    seconds.some(({ ticketP99Ms }) => ticketP99Ms !== undefined)
+      ? 'The p99 of the buyers who ordered in each second.'
+      : 'The longest wait of the orders that were confirmed in each second.',
+    comparison && 'A value with ✓ met all limits.',
+    seconds.some(({ failedBuyers, lostBuyers }) => failedBuyers || lostBuyers) &&
+      'At a cross, buyers got no ticket, and the line shows the slowest of the others.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+  return timeChart({
+    title: 'Time to the ticket',
+    scope,
+    note,
+    isTime: true,
+    lines,
+    faults,
+    limits,
+    marked: WITHOUT_TICKET,
+  });
 }
 
-const failed: Reader = ({ failures }) => failures && sum(Object.values(failures));
-
-const smoothed =
-  (read: Reader): Reader =>
-  ({ second }, all) => {
-    const values = all.slice(Math.max(0, second - SMOOTHED_SECONDS), second).flatMap((point) => read(point, all) ?? []);
-    return values.length === 0 ? undefined : sum(values) / values.length;
-  };
-
-const CONFIRMED = { [`confirmed (mean of ${SMOOTHED_SECONDS} s)`]: smoothed(({ confirmed }) => confirmed) };
-
-const CHARTS: readonly LineChart[] = [
+const CHARTS: readonly { title: string; isTime?: true; series: Readonly<Record<string, Reader>> }[] = [
   {
     title: 'Where the fans were',
-    unit: 'count',
     series: {
       waiting: ({ fans }) => fans?.waiting,
       shopping: ({ fans }) => fans?.shopping,
@@ -47,152 +88,84 @@ const CHARTS: readonly LineChart[] = [
     },
   },
   {
-    title: 'The pace of the queue',
-    unit: 'per second',
-    needsAll: true,
-    series: {
-      pace: ({ admission }) => admission?.pace,
-      [`admitted (mean of ${SMOOTHED_SECONDS} s)`]: smoothed(({ admission }) => admission?.admittedPerSecond),
-    },
+    title: 'The queue, per second',
+    series: { pace: ({ admission }) => admission?.pace, admitted: ({ admission }) => admission?.admittedPerSecond },
   },
   {
-    title: 'Buyers and orders',
-    unit: 'per second',
+    title: 'Buyers and orders per second',
     series: {
       buyers: ({ offered }) => offered,
       accepted: ({ acked }) => acked,
-      ...CONFIRMED,
-      'failed requests': failed,
+      confirmed: ({ confirmed }) => confirmed,
+      'failed requests': failedRequests,
     },
   },
-  { title: 'Time to the response', unit: 'time', series: { p50: ({ p50Ms }) => p50Ms, p99: ({ p99Ms }) => p99Ms } },
   {
-    title: 'Time to the confirmation',
-    unit: 'time',
-    series: { 'longest of the second': ({ longestMs }) => longestMs },
+    title: 'Time to the response of accepted orders',
+    isTime: true,
+    series: { p50: ({ p50Ms }) => p50Ms, p99: ({ p99Ms }) => p99Ms },
   },
-  {
-    title: 'Backlog',
-    unit: 'count',
-    series: { 'orders without a decision': ({ backlog }) => backlog, 'unread records': ({ lag }) => lag },
-  },
+  { title: 'Backlog', series: { 'orders without a decision': ({ backlog }) => backlog } },
 ];
 
-/** The charts of several tests need different names, for their files. */
-const titleIn = ({ value, repeat }: TestResult, title: string): string =>
-  value === null ? title : `${title}, ${value.replaceAll('--', '')}${repeat > 1 ? `, test ${repeat}` : ''}`;
-
-export function chartsOfTest(test: TestResult): Content {
-  const { seconds, timeline } = test;
-  if (seconds.length < 2) return null;
-  const size = Math.ceil(seconds.length / MAX_POINTS);
-  const groups = [...Map.groupBy(seconds, (_, index) => Math.floor(index / size)).values()];
-  const faults = timeline.flatMap(({ type, fromMs }) =>
-    type === 'fault' && fromMs <= 1000 * seconds.length ? fromMs / 1000 : [],
-  );
-  const charts = CHARTS.flatMap(({ title, unit, series, needsAll }) => {
-    // The highest value stands for several seconds, so that a long run hides no peak.
-    const points = Object.values(series).map((read) =>
-      groups.map((group): Point => {
-        const values = group.flatMap((point) => read(point, seconds) ?? []);
-        return [(group[0]?.second ?? 0) - 0.5, values.length === 0 ? NaN : Math.max(...values)];
-      }),
-    );
-    const hasValues = points.map((one) => one.some(([, value]) => value > 0));
-    if (needsAll ? hasValues.includes(false) : !hasValues.includes(true)) return [];
-    const max = Math.max(MIN_AXIS_END, ...points.flat().map(([, value]) => value || 0));
-    const x = {
-      domain: [0, seconds.length],
-      ticks: Math.min(seconds.length, 6),
-      tickFormat: (at: number) => `${at} s`,
-      label: null,
-    };
-    const y = { domain: [0, max], ...(unit === 'time' ? { label: null, tickFormat: formatMs } : { label: unit }) };
-    const marks = [Plot.ruleX(faults, { stroke: 'var(--bad)' }), ...lines(points)];
-    const names = Object.keys(series);
-    const chart = plot(titleIn(test, title), { x, y, marks, height: 170, marginBottom: 24, marginLeft: 52 }, names);
-    return [[html`<b>${title}</b>`, [legend(names), chart]] as const];
-  });
-  const rows = groups
-    .flatMap((group) => group.slice(0, 1))
-    .map((one) =>
-      [
-        one.second,
-        one.offered,
-        one.acked,
-        one.confirmed,
-        failed(one, seconds),
-        one.p50Ms,
-        one.p99Ms,
-        one.backlog,
-        one.lag,
-      ].map(optional),
-    );
-  const guide = `A line has a gap where nothing was measured. The backlog is counted once a second, so its peak can be higher.${faults.length > 0 ? ' The red lines are the steps of the fault.' : ''}`;
-  return section(
-    { title: 'Second by second', guide, isWide: true },
-    html`<div class="seconds">${panels(charts)}</div>`,
-    foldedTable('Table of the seconds', [
-      ['second', 'buyers', 'accepted', 'confirmed', 'failed', 'p50 in ms', 'p99 in ms', 'backlog', 'lag'],
-      ...rows,
-    ]),
-  );
-}
-
-interface Bar {
-  readonly label: string;
-  readonly value: number;
-}
-
-/** `figure` is a name that has the unit of the values. */
-function barChart(title: string, figure: string, bars: readonly Bar[]): Markup {
-  const max = Math.max(...bars.map(({ value }) => value)) || 1;
-  const text = ({ value }: Bar): string => formatValue(figure, value);
-  return plot(title, {
-    height: BAR_HEIGHT * bars.length + 8,
-    marginTop: 4,
-    marginBottom: 4,
-    marginLeft: Math.min(200, 12 + 6 * Math.max(...bars.map(({ label }) => label.length))),
-    marginRight: 56,
-    x: { domain: [0, max], axis: null },
-    y: {
-      type: 'band',
-      domain: bars.map(({ label }) => label),
-      grid: false,
-      label: null,
-      tickFormat: String,
-      ticks: bars.length,
-    },
-    marks: [
-      Plot.barX(bars, { x: 'value', y: 'label', fill: colour(0) }),
-      Plot.text(bars, { x: 'value', y: 'label', text, textAnchor: 'start', dx: 4 }),
-    ],
-  });
-}
-
-/** The page draws the stages as a table, so this chart is only a file. */
-export function stageFile(test: TestResult): Markup {
-  const bars = test.stages.map(({ name, typicalMs }) => ({ label: name, value: typicalMs }));
-  return { ...barChart(titleIn(test, 'Where the time of a typical order went'), 'Ms', bars), markup: '' };
-}
-
-const VALUE_CHARTS = {
-  lost: 'Lost orders',
-  p50Ms: 'Median time to the response',
-  confirmP50Ms: 'Median time to the confirmation',
-  confirmedPerSecond: 'Confirmed orders per second',
+const COLUMNS: Readonly<Record<string, Reader>> = {
+  second: ({ second }) => second,
+  buyers: ({ offered }) => offered,
+  accepted: ({ acked }) => acked,
+  confirmed: ({ confirmed }) => confirmed,
+  ...WITHOUT_TICKET,
+  'response p99 in ms': ({ p99Ms }) => p99Ms,
+  'ticket in ms': timeToTicket,
+  backlog: ({ backlog }) => backlog,
 };
 
-export function chartsOfValues(values: readonly ValueRow[]): Content {
-  const charts = Object.entries(VALUE_CHARTS).flatMap(([figure, title]) => {
-    const bars = values.flatMap(({ label, lost, figures }) => {
-      const value = figure === 'lost' ? lost : figures[figure];
-      return typeof value === 'number' ? { label, value } : [];
-    });
-    return bars.some(({ value }) => value > 0) ? [[html`<b>${title}</b>`, barChart(title, figure, bars)] as const] : [];
+export function chartsOfTest({ seconds, faults }: TestResult, scope: Scope): Content {
+  if (seconds.length < 2) return null;
+  const charts = CHARTS.flatMap(({ title, isTime = false, series }) => {
+    const lines = Object.entries(series).map(([name, read]): Line => ({ name, seconds, read }));
+    return lines.some(({ read }) => seconds.some(read))
+      ? timeChart({ title, scope, note: '', isTime, lines, faults })
+      : [];
   });
-  return (
-    charts.length > 0 &&
-    section({ title: 'Charts', guide: 'They show columns of the table.', isWide: true }, panels(charts))
+  const rows = momentsOf(seconds)
+    .flatMap((moment) => moment.slice(0, 1))
+    .map((second) => Object.values(COLUMNS).map((read) => optional(read(second))));
+  const guide =
+    'A line has a gap where nothing was measured. The backlog is counted once a second, so its peak can be higher.';
+  return section(
+    { title: 'Second by second', guide, isWide: true },
+    html`<div class="panels">${charts}</div>`,
+    foldedTable('Table of the seconds', [Object.keys(COLUMNS), ...rows]),
   );
+}
+
+export function stageCharts({ stages }: TestResult, scope: Scope): Content {
+  const charts = waterfalls(stages).map(({ title, total, bars }) => {
+    const marks = [
+      Plot.barX(bars, {
+        y: 'name',
+        x1: 'from',
+        x2: ({ from, width }) => from + Math.max(width, 0.004),
+        fill: colour(0),
+      }),
+      Plot.text(bars, { y: 'name', text: 'time', frameAnchor: 'right', dx: 54, fill: 'var(--ink)' }),
+    ];
+    const chart = plot(
+      [`Stages of the ${title}`, ...scope].join(', '),
+      {
+        height: BAR_HEIGHT * bars.length,
+        marginTop: 0,
+        marginBottom: 0,
+        marginLeft: 166,
+        marginRight: 56,
+        x: { domain: [0, 1], axis: null },
+        y: { type: 'band', domain: bars.map(({ name }) => name), label: null, tickFormat: String, ticks: bars.length },
+        marks,
+      },
+      [],
+      `Each bar begins where the one above it ends. In total: ${total}.`,
+    );
+    return [html`<b>${title}: ${total}</b>`, chart] as const;
+  });
+  return panels(charts);
 }

@@ -1,0 +1,154 @@
+/** A chart over the time of a test. Pointing at a moment shows its figures, which needs only CSS. */
+import * as Plot from '@observablehq/plot';
+import { sum } from '../../engine/statistics/sum.ts';
+import { formatMs, formatNumber } from '../labels.ts';
+import { html, type Markup } from '../markup.ts';
+import { colour, formatTick, glyph, legend, lines, plot, WIDTH } from '../plot.ts';
+import type { Second, TestResult } from './test-result.ts';
+
+const MAX_MOMENTS = 120;
+/** In the units of the chart. The rows above its frame hold the labels of the faults, and the marked seconds. */
+const FRAME = { height: 150, left: 50, right: 14, bottom: 24, row: 13 };
+const LETTER_WIDTH = 6.8;
+const MAX_LABEL_LENGTH = Math.floor(WIDTH / LETTER_WIDTH);
+const BAD = 'var(--bad)';
+/** Keeps a label readable where it crosses a line. */
+const HALO = { stroke: 'var(--paper)', strokeWidth: 4 };
+
+export type Reader = (second: Second) => number | null | undefined;
+
+export interface Line {
+  readonly name: string;
+  readonly seconds: readonly Second[];
+  readonly read: Reader;
+}
+
+export interface TimeChart {
+  readonly title: string;
+  /** Tells its file from those of the other questions and tests. */
+  readonly scope: readonly string[];
+  /** How to read it. */
+  readonly note: string;
+  readonly isTime: boolean;
+  readonly lines: readonly Line[];
+  readonly faults: TestResult['faults'];
+  readonly limits?: readonly { readonly label: string; readonly values: readonly number[] }[];
+  /** Counts that have no place on the axis, by their labels. Each gets a row of crosses above the frame. */
+  readonly marked?: Readonly<Record<string, Reader>>;
+}
+
+/** Divides a long test into fewer moments than it has seconds. */
+export function momentsOf(seconds: readonly Second[], end = seconds.length): (readonly Second[])[] {
+  const size = Math.ceil(end / MAX_MOMENTS);
+  return Array.from({ length: Math.ceil(end / size) }, (_, index) => seconds.slice(index * size, (index + 1) * size));
+}
+
+/** The highest value stands for a moment, so that a long test hides no peak. NaN if nothing was measured. */
+function highest(moment: readonly Second[], read: Reader): number {
+  const values = moment.flatMap((second) => read(second) ?? []);
+  return values.length === 0 ? NaN : Math.max(...values);
+}
+
+export function timeChart(chart: TimeChart): Markup {
+  const { title, scope, note, isTime, limits = [], marked = {} } = chart;
+  const length = Math.max(...chart.lines.map(({ seconds }) => seconds.length));
+  const size = Math.ceil(length / MAX_MOMENTS);
+  const middles = momentsOf([], length).map((_, index) => (index + 0.5) * size);
+  const end = middles.length * size;
+  const series = chart.lines.map(({ name, seconds, read }, index) => {
+    const moments = momentsOf(seconds, length);
+    const counts = Object.entries(marked).map(([label, count]) => {
+      return { label, index, counts: moments.map((moment) => sum(moment.map((second) => count(second) ?? 0))) };
+    });
+    return { name, values: moments.map((moment) => highest(moment, read)), counts };
+  });
+  const crosses = series.flatMap(({ counts }) => counts).filter(({ counts }) => sum(counts) > 0);
+  const faults = chart.faults.filter(({ fromMs }) => fromMs <= 1000 * end);
+  const labels = [...Map.groupBy(faults, ({ label }) => label).values()];
+  const rows = labels.length + crosses.length;
+  const above = (row: number): number => FRAME.row * (row - rows) - (rows > 0 ? 7 : 0);
+  const marks = [
+    ...labels.flatMap((same, row) => faultMarks(same, end, above(row))),
+    ...crosses.flatMap(({ label, index, counts }, row) => {
+      const dy = above(labels.length + row);
+      const seconds = middles.filter((_, moment) => counts[moment]);
+      return [
+        Plot.text([label], { frameAnchor: 'top-left', textAnchor: 'end', dx: -7, dy, fill: BAD, fontWeight: 700 }),
+        Plot.dotX(seconds, { frameAnchor: 'top', dy: dy + 4, symbol: 'times', r: 3, stroke: colour(index) }),
+      ];
+    }),
+    ...lines(series.map(({ values }) => middles.map((at, moment) => [at, values[moment] ?? NaN]))),
+    ...limits.flatMap(({ label, values }) => [
+      Plot.ruleY(values, { stroke: 'var(--ink)', strokeDasharray: '5 3' }),
+      Plot.textY([Math.max(...values)], {
+        text: () => label,
+        frameAnchor: 'right',
+        dy: -7,
+        fill: 'var(--ink)',
+        ...HALO,
+      }),
+    ]),
+  ];
+  // A backlog of one order must not fill its chart, and the label of a limit needs room above it.
+  const max = Math.max(
+    10,
+    ...series.flatMap(({ values }) => values.filter(Boolean)),
+    ...limits.flatMap(({ values }) => values.map((value) => 1.15 * value)),
+  );
+  const marginTop = 8 - above(0);
+  const names = series.map(({ name }) => name);
+  const picture = plot(
+    [title, ...scope].join(', '),
+    {
+      height: marginTop + FRAME.height + FRAME.bottom,
+      marginTop,
+      marginLeft: FRAME.left,
+      marginRight: FRAME.right,
+      marginBottom: FRAME.bottom,
+      x: { domain: [0, end], ticks: Math.min(end, 6), tickFormat: (at: number) => `${at} s`, label: null },
+      y: { domain: [0, max], tickFormat: isTime ? formatMs : formatTick, label: null },
+      marks,
+    },
+    names,
+    note,
+  );
+  const tips = middles.map((_, moment) => {
+    const [from, to] = [moment * size, (moment + 1) * size];
+    const figures = series.map(({ name, values, counts }, index) => {
+      const value = values[moment] ?? NaN;
+      const others = counts.map(({ label, counts: all }) =>
+        all[moment] ? `, ${formatNumber(all[moment])} ${label}` : '',
+      );
+      return html`<br>${glyph(index)} ${name}: <b>${Number.isNaN(value) ? '–' : (isTime ? formatMs : formatNumber)(value)}</b><b class="bad">${others}</b>`;
+    });
+    const now = faults.filter(({ fromMs, toMs }) => fromMs < 1000 * to && (toMs ?? fromMs) >= 1000 * from);
+    const events = [...new Set(now.map(({ label }) => label))].map(
+      (label) => html`<br><span class="bad">${label}</span>`,
+    );
+    return html`<div tabindex="-1"><p class="${from < end / 2 && 'right'}">${from} to ${to} s${figures}${events}</p></div>`;
+  });
+  const percent = (margin: number): string => `${((100 * margin) / WIDTH).toFixed(1)}%`;
+  return html`<figure><figcaption><b>${title}</b>${legend(names)}</figcaption>
+    <div class="pointable">${picture}<div class="moments" style="inset:0 ${percent(FRAME.right)} 0 ${percent(FRAME.left)}">${tips}</div></div>
+    <small>${note}</small></figure>`;
+}
+
+/** The faults with one label, which is drawn `dy` above the frame. The tests of a list each have such a fault. */
+function faultMarks(faults: TestResult['faults'], end: number, dy: number): Plot.Markish[] {
+  const periods = faults.map(({ fromMs, toMs }) => ({
+    from: fromMs / 1000,
+    to: Math.min(end, (toMs ?? fromMs) / 1000),
+  }));
+  const { label = '' } = faults[0] ?? {};
+  const x = Math.min(...periods.map(({ from }) => from));
+  const text = label.length > MAX_LABEL_LENGTH ? `${label.slice(0, MAX_LABEL_LENGTH - 1)}…` : label;
+  // The label is centred on its line, unless it would then leave the chart.
+  const position = FRAME.left + ((WIDTH - FRAME.left - FRAME.right) * x) / end;
+  const half = (LETTER_WIDTH * text.length) / 2;
+  const dx = Math.min(Math.max(position, half), WIDTH - half) - position;
+  return [
+    Plot.rectX(periods, { x1: 'from', x2: 'to', fill: BAD, fillOpacity: 0.1 / periods.length }),
+    Plot.ruleX(periods, { x: 'from', stroke: BAD, insetTop: dy + FRAME.row - 2 }),
+    Plot.textX([x], { text: () => text, frameAnchor: 'top', dx, dy, fill: BAD, ...HALO }),
+  ];
+}
