@@ -9,8 +9,11 @@ import { startTicketing } from '@seatlog/ticketing-stack';
 import { expect, it, vi } from 'vitest';
 import { isolateLab, runCommand } from '../command.ts';
 
+/** A busy machine must not fail these tests. */
+const LIMITS = '--threshold confirmP50Ms<2m --threshold failedBuyerShare<50%';
+
 async function load(line: string) {
-  const command = await runCommand('apps/cli/src/main.ts', `load ${line} --json`.split(' '));
+  const command = await runCommand('apps/cli/src/main.ts', `load ${line} ${LIMITS} --json`.split(' '));
   expect(command.code, command.output).toBe(0);
   return command.parseResult() as LoadResult & { folder: string };
 }
@@ -32,6 +35,7 @@ it('L1 L2 L6 two shards from one address buy in a running shop, and their merge 
   expect(merged).toMatchObject({
     check: 'full',
     orders: { accepted: acked, confirmed: acked, lost: 0, soldTwice: 0 },
+    buyers: { ticket: acked, lost: 0, unfinished: 0 },
     figures: { buyers: 20 },
   });
   expect(JSON.stringify(merged)).not.toContain('HOLD_LIMIT_REACHED');

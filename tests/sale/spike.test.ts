@@ -19,7 +19,7 @@ import { processesOf } from '../processes-of.ts';
 it('a spike accounts for every arrival, passes the audit, and leaves a report but no process', async () => {
   const folder = isolateLab();
   const line =
-    'load --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --no-build --json';
+    'load --rate 20 --seconds 3 --warm-up 1 --partitions 4 --seats 200 --mix popular=0.5 --seed 7 --threshold confirmP99Ms<2m --no-build --json';
   const command = await runCommand('apps/cli/src/main.ts', line.split(' '));
   expect(command.code, command.output).toBe(0);
   expect(command.output).toMatch(/✓ audit passed/);
@@ -29,12 +29,14 @@ it('a spike accounts for every arrival, passes the audit, and leaves a report bu
   expect(counts.offered).toBe(60);
   expect(counts.acked + refused + counts.undecided + counts.dropped).toBe(60);
   expect(counts.refused['SEAT_TAKEN']).toBeGreaterThan(0);
-  expect([latencyMs.fromSchedule?.count, latencyMs.toRow?.count]).toEqual([counts.acked, counts.acked]);
+  expect([latencyMs.fromSchedule?.count, latencyMs.toConfirmation?.count]).toEqual([counts.acked, counts.acked]);
   // The audit includes the warm-up and the opening orders.
   expect(verdict.lost?.examined).toBeGreaterThan(counts.acked);
 
   const result = command.parseResult() as LoadResult;
   expect(result).toMatchObject({ ok: true, problems: [], orders: { accepted: counts.acked, lost: 0 } });
+  expect(result.buyers).toEqual({ ticket: counts.acked, turnedAway: refused, failed: 0, lost: 0, unfinished: 0 });
+  expect(result.stages.at(-1)?.id).toBe('capture');
   expect([result.workers.length, result.partitions.length, result.apis.length]).toEqual([1, 4, 1]);
   expect(result).toMatchObject(JSON.parse(readFileSync(join(findRun().path, 'result.json'), 'utf8')));
 

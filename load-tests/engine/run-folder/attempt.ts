@@ -132,8 +132,6 @@ export interface Measurement {
   readonly violations: readonly string[];
   /** Whether the system could not keep up with the rate. */
   readonly saturated?: boolean;
-  /** Of a sale: whether the machine, or a process that can use only one core, was at its CPU limit. */
-  readonly wasCpuFull?: boolean;
   /** Of a sale: the cores that each process used in its busiest seconds. */
   readonly peakCores?: Readonly<Record<string, number>>;
   /** p99 of the time by which the generator noticed arrivals late. */

@@ -123,8 +123,6 @@ export interface Rehearsal {
   readonly seats: { readonly bought: number; readonly free: number | null; readonly held: number | null };
   /** The step with the most fans first. */
   readonly errors: readonly StepErrors[];
-  /** A clause with the most frequent reason for which fans gave up. */
-  readonly gaveUpBecause: string | null;
   /** Only with several dates. The most popular one comes first. */
   readonly dates?: readonly RehearsedDate[];
   readonly time?: readonly FanTime[];

@@ -20,9 +20,6 @@ export function ackedPerSecond({ counts, seconds, figures }: Pick<Attempt, 'coun
   return (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds);
 }
 
-/** Above this growth of the backlog, the workers set the pace. They then confirm in bursts, so their rate is smoothed. */
-export const OVERLOAD_SHARE = 0.1;
-
 const readers: Readonly<Record<string, (attempt: Attempt) => number | null | undefined>> = {
   offeredPerSecond: ({ counts, seconds, rate }) =>
     counts.offered > 0 && rate !== 'max' ? counts.offered / seconds : null,

@@ -27,14 +27,13 @@ const OVERHEAD_SECONDS = 8;
 const SHARED_SECONDS = { start: 12, startOfWorker: 2, cell: 2.5, backlog: 2 };
 
 const figures = [
-  ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions', 'lastRowMs', 'refusalP99Ms', 'seenByBuyerP50Ms'],
+  ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions'],
   ...['confirmedPerSecond', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs', 'maxBacklog', 'stallMs'],
-  ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid'],
-  ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures', 'staleSeatLocks'],
+  ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid', 'redeliveredEvents'],
+  ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures'],
   ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
   ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
   ...['noResponseBuyers', 'heldBackBuyers', 'acceptedAfterLeaving'],
-  ...['beforeFaultP50Ms', 'faults', 'redeliveredEvents', 'restartsWithRedelivery', 'idleWorkers', 'busiestWorkerShare'],
 ];
 
 /** Without `build`, the sales use the existing build of the apps. `access` is for a plan with a target. */

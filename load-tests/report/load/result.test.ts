@@ -49,7 +49,7 @@ const lost = {
   verdict: { lost: { ...outcome(2), examples: ['o1'] } },
   shop: { acks: [], acksOfLost: ['all'], partitions: 1 },
 };
-const rehearsal = { seats: { bought: 100, free: 0, held: 0 }, errors: [], gaveUpBecause: null };
+const rehearsal = { seats: { bought: 100, free: 0, held: 0 }, errors: [] };
 const fans = (figures: Record<string, number>): Partial<Attempt> => ({
   figures,
   rehearsal,

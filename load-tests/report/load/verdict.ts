@@ -80,8 +80,11 @@ function answerOf({ outcome, thresholds, orders }: Facts, { fault }: Attempt): s
   }[outcome];
 }
 
-const captureCost = ({ timeline, figures: { noCaptureMs = 0 } }: Facts): string[] =>
-  timeline.some(({ type }) => type === 'capture') ? [`no capture of a payment for ${formatMs(noCaptureMs)}`] : [];
+/** Captures also pause while no order is confirmed, which is no cost of its own. */
+function captureCost({ timeline, figures: { noCaptureMs = 0, noTicketMs = 0 } }: Facts): string[] {
+  const hasStalled = timeline.some(({ type }) => type === 'capture') && noCaptureMs > 1.5 * noTicketMs;
+  return hasStalled ? [`no capture of a payment for ${formatMs(noCaptureMs)}`] : [];
+}
 
 /** Empty without a fault. */
 export function faultSentence(facts: Facts, { fault }: Attempt): string {

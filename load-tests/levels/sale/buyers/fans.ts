@@ -67,7 +67,6 @@ export class Fans {
   readonly #opensAt: number;
   readonly #times = new Map<string, number[]>();
   readonly #errors = new Map<FanStep, { step: FanStep; fans: number; explanation: string }>();
-  readonly #gaveUp = new Map<string, number>();
   /** When each order had its tickets, since the opening of the sale. */
   readonly #ticketsMs: number[] = [];
   /** A seat counts as taken even after its abandoned basket has expired, because its second sale only shows the hold time. */
@@ -161,9 +160,8 @@ export class Fans {
     figures['admittedFans'] = this.#times.get('turn')?.length ?? 0;
     for (const [name, times] of this.#times) Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
-    const [gaveUpBecause = null] = [...this.#gaveUp].sort(([, a], [, b]) => b - a)[0] ?? [];
     const stepsMs = Object.fromEntries(Object.keys(FAN_STEPS).map((step) => [step, sum(this.#times.get(step) ?? [])]));
-    return { rehearsal: { seats, errors, gaveUpBecause, ...(dates.length > 1 && { dates }) }, figures, stepsMs };
+    return { rehearsal: { seats, errors, ...(dates.length > 1 && { dates }) }, figures, stepsMs };
   }
 
   #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {
@@ -223,9 +221,6 @@ export class Fans {
       this.#ticketsMs.push(date.lastTicketMs);
       this.#take(end.order.request.seatIds, date.lastTicketMs);
       date.boughtSeats += end.order.request.seatIds.length;
-    } else if (end.type === 'failed') {
-      const why = explain(end.reason);
-      this.#gaveUp.set(why, (this.#gaveUp.get(why) ?? 0) + 1);
     }
   }
 }

@@ -30,7 +30,7 @@ const ORDERS_TWICE = 7;
 const RELOADS = 11;
 const PATIENCE_MS = 300_000;
 const SEAT_MAP_INTERVAL_MS = 1000;
-export const PLACE_TARGET_MS = 1000;
+const PLACE_TARGET_MS = 1000;
 
 export interface CrowdOptions extends VisitOptions {
   readonly clock: Clock;

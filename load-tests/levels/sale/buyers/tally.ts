@@ -20,11 +20,8 @@ export type TallySecond = Pick<
   'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans' | 'admission'
 >;
 
-/**
- * `ofRefusals` counts from the scheduled time. It is separate, because refusals are fast and would improve the other
- * latencies. `startDelay` lasts from the scheduled time to the request.
- */
-const LATENCIES = ['fromSchedule', 'fromSend', 'ofRefusals', 'generatorDelay', 'startDelay'] as const;
+/** `startDelay` lasts from the scheduled time to the request. */
+const LATENCIES = ['fromSchedule', 'fromSend', 'generatorDelay', 'startDelay'] as const;
 type Latencies<Value> = Readonly<Record<(typeof LATENCIES)[number], Value>>;
 
 export const byLatency = <Value>(valueOf: (name: keyof Latencies<Value>) => Value): Latencies<Value> =>
@@ -123,7 +120,6 @@ export class Tally {
     } else if (outcome.type === 'refused') {
       const code = this.#refused.has(outcome.code) || this.#refused.size < MAX_CODES ? outcome.code : 'others';
       this.#refused.set(code, (this.#refused.get(code) ?? 0) + 1);
-      this.#latencies.ofRefusals.record(fromScheduleMs);
     } else {
       this.counts.undecided += 1;
     }

@@ -70,7 +70,7 @@ export class FaultInjector implements Disposable {
    */
   async run(
     seed: number,
-    beforeFault: () => Promise<void>,
+    beforeWorkerDies: () => Promise<void>,
     ended: Promise<unknown>,
     cue?: Promise<unknown>,
   ): Promise<FaultRecord | null> {
@@ -95,7 +95,7 @@ export class FaultInjector implements Disposable {
           return this.onMessage('the load has ended before the remaining faults');
         }
         await due;
-        if (fault.type !== 'broker') await beforeFault();
+        if (fault.type === 'kill' && fault.process.startsWith('reservation-worker')) await beforeWorkerDies();
         const from = steadyNow();
         if (fault.type === 'broker') {
           await brokers?.inject(fault.fault);

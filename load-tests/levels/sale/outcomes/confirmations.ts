@@ -1,12 +1,8 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
 import type { ConfirmationPoint } from '../../../engine/run-folder/attempt.ts';
-import { OVERLOAD_SHARE } from '../../../engine/statistics/attempt-figures.ts';
-import { sum } from '../../../engine/statistics/sum.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
 export const PROMPT_MS = 1000;
-/** A backlog of the orders of this time is the work in progress of a shop that is not overloaded. */
-const USUAL_BACKLOG_MS = 500;
 
 /** All times here are from the steady clock of the test, in milliseconds since the epoch. */
 export interface OrderTimes {
@@ -77,13 +73,9 @@ export function measureConfirmations(
   const responseMs = orders.map(({ acceptedAt, orderedAt }) => acceptedAt - orderedAt);
   const confirmMs = confirmed.map(({ at, orderedAt }) => at - orderedAt);
   const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
-  const count =
-    backlogGrowth(waits, period) > OVERLOAD_SHARE
-      ? Math.min(confirmed.length, smoothCount(confirmed, period))
-      : inTime.length;
   return {
     figures: {
-      confirmedPerSecond: (1000 * count) / sellingMs,
+      confirmedPerSecond: (1000 * inTime.length) / sellingMs,
       confirmed: confirmed.length,
       ...(confirmed.length > 0 && { minMs: lowest(responseMs), confirmMinMs: lowest(confirmMs) }),
       maxBacklog: peakOf(waits).backlog,
@@ -92,15 +84,6 @@ export function measureConfirmations(
     },
     timeline: timelineOf(waits, confirmed, beganAt),
   };
-}
-
-/**
- * Slow workers confirm in large batches, so a plain count would depend on where the period cuts the last one. This is
- * the slope of the least-squares line through the running total of the confirmations, times the length of the period.
- */
-function smoothCount(confirmed: readonly { readonly at: number }[], { beganAt, sellingMs }: Period): number {
-  const positions = confirmed.map(({ at }) => (at - beganAt) / sellingMs).filter((share) => share > 0 && share < 1);
-  return sum(positions.map((share) => 6 * share * (1 - share)));
 }
 
 /** Each order adds one to the backlog, and later takes it away. */
@@ -140,24 +123,6 @@ export function stallsOf(waits: readonly Wait[]): Pick<Wait, 'from' | 'to'>[] {
     backlog += change;
   }
   return stalls;
-}
-
-/**
- * Returns the share of the accepted orders by which the backlog grew: 0 if it stayed level, and 1 if the workers stand
- * still. Compares the mean backlog of the first and the last third of the selling, because workers decide in batches.
- */
-function backlogGrowth(waits: readonly Wait[], { beganAt, sellingMs }: Period): number {
-  const thirdMs = sellingMs / 3;
-  const meanBacklog = (start: number): number =>
-    sum(waits.map(({ from, to }) => Math.max(0, Math.min(to, start + thirdMs) - Math.max(from, start)))) / thirdMs;
-  const first = meanBacklog(beganAt);
-  const last = meanBacklog(beganAt + 2 * thirdMs);
-  // A backlog that is gone by the end came from a pause, and not from workers that are too slow.
-  const endsAt = beganAt + sellingMs;
-  const atEnd = waits.filter(({ from, to }) => from <= endsAt && to >= endsAt).length;
-  if (Math.min(last, atEnd) <= 1 + (waits.length * USUAL_BACKLOG_MS) / sellingMs) return 0;
-  // The middles of the two thirds are two thirds apart. A backlog that began late has not grown at that rate all the time.
-  return Math.min(peakOf(waits).backlog, Math.max(0, (last - first) / (2 / 3))) / waits.length;
 }
 
 export const secondOf = (at: number, beganAt: number): number => Math.max(1, Math.ceil((at - beganAt) / 1000));

@@ -91,7 +91,6 @@ export async function mergeShards(
       ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
     },
     failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
-    saturated: attempts.some(({ saturated }) => saturated),
     cpuMsPerThousand: {},
     peakCores: {},
     series: addSeries(shards),

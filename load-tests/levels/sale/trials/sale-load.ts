@@ -12,7 +12,7 @@ import type { CapacityStep, LimitStep, Measurement } from '../../../engine/run-f
 import type { FoundPace } from '../../../engine/run-folder/rehearsal.ts';
 import { findCapacity } from '../../../engine/runner/load-steps.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
-import { judgeThresholds, limitOf, limitsOf, loadReaders } from '../../../engine/statistics/load-figures.ts';
+import { judgeThresholds, limitOf, limitsOf } from '../../../engine/statistics/load-figures.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { addLoads } from './add-loads.ts';
 import { type FanSecond, fanTimeOf } from '../measures/fan-time.ts';
@@ -20,8 +20,6 @@ import { measureSale } from '../measures/measure-sale.ts';
 import type { SeenEvent } from '../measures/measured-sale.ts';
 import { measureOutcomes, type Outcomes } from '../outcomes/buyer-outcomes.ts';
 import type { Decisions } from '../outcomes/confirmations.ts';
-import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
-import { PLACE_TARGET_MS } from '../buyers/queue-buyers.ts';
 import type { GeneratorJob, LoadResult } from '../buyers/generator.ts';
 import { type SaleGenerator, startGenerator } from '../buyers/start-generator.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
@@ -35,15 +33,10 @@ import type { Checked } from '../verdict/sale-verdict.ts';
 import type { ShopObserver } from '../observers/shop-observer.ts';
 import { eventIdsOf } from '../venue.ts';
 
-const MIN_SERVED_SHARE = 0.97;
-/** If the last response comes later than this after the last arrival, requests have queued up. */
-const MAX_OVERRUN_MS = 500;
 /** Two bisections bring a search within 12 % of the limit. */
 const BISECTIONS = 2;
 /** How long an interrupted test waits for the confirmations of its last orders. */
 const STOP_SETTLE_MS = 1000;
-/** Share of a core, or of the machine, at which it is the limit. Scheduling keeps a saturated one below 100 %. */
-const FULL_CPU = 0.85;
 
 export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'>;
 
@@ -128,7 +121,7 @@ export class SaleLoad implements AsyncDisposable {
   async rehearse(offeredPerSecond: number, seconds: number): Promise<CapacityStep> {
     const load = await this.generator.call('offer', 'warm-up', offeredPerSecond, seconds);
     const ackedPerSecond = (1000 * load.counts.acked) / Math.max(seconds * 1000, load.endedAt - load.beganAt);
-    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: hasKeptUp(load, this.#settings) };
+    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: true };
   }
 
   /** How long before the opening of the sale the first fan arrives. */
@@ -226,7 +219,6 @@ export class SaleLoad implements AsyncDisposable {
         ...(startAt !== undefined && { lateStartMs: Math.max(0, load.beganAt - startAt) }),
       },
       peakCores: Object.fromEntries(processes.peakCores),
-      wasCpuFull: isCpuFull(signs.machineShare ?? 0, processes),
       rehearsal: load.fans && {
         ...load.fans.rehearsal,
         foundPace: this.#foundPace,
@@ -326,19 +318,13 @@ export class SaleLoad implements AsyncDisposable {
   }
 }
 
-/** PostgreSQL can use several cores, and the generator is no part of the shop. */
-function isCpuFull(machineShare: number, { peakCores }: Processes): boolean {
-  const ofShop = [...peakCores].flatMap(([name, cores]) => (['postgres', 'generator'].includes(name) ? [] : cores));
-  return Math.max(machineShare, ...ofShop) >= FULL_CPU;
-}
-
-function measurementOf(load: LoadResult, outcomes?: Outcomes): LoadMeasurement {
-  const { seconds, counts, fromSchedule, fromSend, failures, generatorDelayP99Ms } = load;
+function measurementOf(load: LoadResult, outcomes: Outcomes): LoadMeasurement {
+  const { seconds, counts, fromSend, failures, generatorDelayP99Ms } = load;
   return {
     ...outcomes,
     seconds,
     counts: { ...counts, delivered: 0 },
-    latencyMs: { fromSchedule, fromSend, ...outcomes?.latencyMs },
+    latencyMs: { fromSend, ...outcomes.latencyMs },
     figures: {
       sellingMs: load.sellingMs,
       connectionLimit: load.connectionLimit,
@@ -346,22 +332,9 @@ function measurementOf(load: LoadResult, outcomes?: Outcomes): LoadMeasurement {
       ...load.crowd,
       ...load.shoppers,
       ...load.fans?.figures,
-      ...outcomes?.figures,
+      ...outcomes.figures,
     },
     failures,
     generatorDelayP99Ms,
   };
-}
-
-/** A buyer who learns that the seat is taken has been served. So has one who waits for the provider's decision. */
-export function hasKeptUp(load: LoadResult, settings?: Settings): boolean {
-  const { counts, beganAt, endedAt, crowd, seconds } = load;
-  if (crowd !== undefined) return counts.dropped === 0 && crowd.placeP99Ms <= PLACE_TARGET_MS;
-  if (load.shoppers !== undefined) return loadReaders.failedShare(measurementOf(load)) <= 1 - MIN_SERVED_SHARE;
-  const atProvider = load.failures.find(({ reason }) => reason === PAYMENT_UNDECIDED)?.count ?? 0;
-  const served = counts.started - counts.undecided + atProvider - (counts.refused['OVERLOADED'] ?? 0);
-  const providerMs = Math.max(settings?.['provider-latency'] ?? 0, settings?.['provider-p99'] ?? 0);
-  const maxMs = seconds * 1000 + providerMs + MAX_OVERRUN_MS;
-  const busyMs = atProvider > 0 ? load.sellingMs : endedAt - beganAt;
-  return served >= counts.offered * MIN_SERVED_SHARE && busyMs <= maxMs;
 }

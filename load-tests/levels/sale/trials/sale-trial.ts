@@ -4,17 +4,14 @@ import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import { abortable, CommandError, systemSleep } from '@seatlog/runtime';
-import { type AuditFacts, checkRedis, collectFacts, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
+import { type AuditFacts, collectFacts, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
 import { BookingApi } from '@seatlog/shop-client';
-import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { CapacityStep, FaultRecord, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
-import { quantileOf } from '../../../engine/statistics/attempt-figures.ts';
-import { median } from '../../../engine/statistics/median.ts';
 import { setSwitches } from '../shop/api-switches.ts';
-import { type Decisions, PROMPT_MS } from '../outcomes/confirmations.ts';
+import { PROMPT_MS } from '../outcomes/confirmations.ts';
 import { hasUndecidedPayments } from '../outcomes/failures.ts';
 import { saleFigures, saleVerdict, withEffect } from '../verdict/sale-verdict.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
@@ -26,7 +23,7 @@ import { profiles } from '../buyers/profiles.ts';
 import { placeOpeningOrder } from '../shop/opening-order.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { buyersBeforeFault } from '../faults/sale-faults.ts';
-import { hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
+import { type Processes, SaleLoad } from './sale-load.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
@@ -221,14 +218,10 @@ export class SaleTrial implements Trial {
     const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), processes };
     await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
     const seen = [...this.#samples.seen.values()];
-    const seenByBuyerMs = LatencyHistogram.of(
-      seen.flatMap(({ status, at, acceptedAt }) => (status === 'CONFIRMED' ? at - acceptedAt : [])),
-    ).figures();
     await this.#workers.readWorkers();
     const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
     const journal = await this.#load.generator.call('journal');
     const facts = await this.#collectFacts(load, [...this.#openingOrders.entries, ...journal, ...seen], signal);
-    const rows = rowTimes(load, observed.decisions);
     const reconciled =
       this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;
     const { verdict, violations, unfinished, lostOrderIds, acceptedAfterLeaving } = saleVerdict(
@@ -238,26 +231,16 @@ export class SaleTrial implements Trial {
     const captureMs = await captureTimes(endpoints.databaseUrl, load.orders);
     const measurement = this.#load.summarize(load, { ...observed, lostOrderIds, captureMs });
     const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
-    const optionalFigures = Object.entries({
-      lastRowMs: rows.lastAt === null ? undefined : rows.lastAt - load.beganAt,
-      refusalP99Ms: quantileOf(load.ofRefusals, 'p99'),
-      seenByBuyerP50Ms: quantileOf(seenByBuyerMs, 'p50'),
-      faults: fault?.killed.length,
-      beforeFaultP50Ms: fault === null ? undefined : latencyBefore(load, fault),
-      acceptedAfterLeaving,
-      staleSeatLocks: checkRedis(facts).length,
-    }).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
     return {
       ...measurement,
       check: 'full',
       counts: { ...load.counts, delivered: storedOrders },
-      latencyMs: { ...measurement.latencyMs, toRow: LatencyHistogram.of(rows.afterResponseMs).summary() },
       figures: {
         ...figures,
         ...measurement.figures,
         ...mails,
-        ...this.#workers.workerFigures(),
-        ...Object.fromEntries(optionalFigures),
+        redeliveredEvents: this.#workers.redeliveredEvents,
+        acceptedAfterLeaving: acceptedAfterLeaving ?? 0,
       },
       verdict,
       unfinished,
@@ -267,7 +250,6 @@ export class SaleTrial implements Trial {
         ...this.#faults.problems,
         ...checkProfile(load, this.#settings, this.#venue.seatIds.length - figures.seatsSold),
       ],
-      saturated: fault === null && !hasKeptUp(load, this.#settings),
       // A shared shop has more partitions than the sale uses.
       recordsByPartition: recordsByPartition.slice(
         0,
@@ -301,23 +283,7 @@ export class SaleTrial implements Trial {
     if (sharing === 'first') await this.#rehearse(FIRST_WARM_UP.rate, FIRST_WARM_UP.seconds);
     await this.#shop.applySettings();
     this.#faults.supervise();
-    if (sharing !== 'none') await this.#workers.readWorkers({ isStart: true });
   }
-}
-
-function rowTimes({ orders }: LoadResult, decisions: Decisions) {
-  const rows = orders.flatMap(({ orderId, acceptedAt }) =>
-    [decisions.get(orderId)?.rowAt ?? []].flat().map((at) => ({ at, acceptedAt })),
-  );
-  const lastAt = rows.reduce<number | null>((last, { at }) => Math.max(last ?? at, at), null);
-  return { lastAt, afterResponseMs: rows.map(({ at, acceptedAt }) => at - acceptedAt) };
-}
-
-function latencyBefore({ orders, beganAt }: LoadResult, { atMs }: FaultRecord): number | undefined {
-  const times = orders
-    .filter(({ acceptedAt }) => acceptedAt < beganAt + atMs)
-    .map(({ orderedAt, acceptedAt }) => acceptedAt - orderedAt);
-  return times.length === 0 ? undefined : median(times);
 }
 
 function checkProfile({ crowd, counts }: LoadResult, settings: Settings, unsoldSeats: number): readonly string[] {

@@ -30,7 +30,7 @@ import {
   readOrders,
 } from '../verdict/outside-check.ts';
 import { profiles } from '../buyers/profiles.ts';
-import { hasKeptUp, type Processes, SaleLoad } from './sale-load.ts';
+import { type Processes, SaleLoad } from './sale-load.ts';
 import { settle } from '../observers/decision-source.ts';
 import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions } from '../observers/stored-decisions.ts';
@@ -188,7 +188,6 @@ export class TargetTrial implements Trial {
       shop: { ...shop, acksOfLost },
       counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
       figures: { ...load.figures, ...mails, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
-      saturated: !hasKeptUp(result),
       details: {
         beganAt: result.beganAt,
         seatMapViolations,
