@@ -164,9 +164,19 @@ describe('the console', { tags: 'chromium' }, () => {
     await door.unrouteAll();
     await door.getByRole('button', { name: /^Admit / }).click();
     await door.getByRole('button', { name: /^Undo the admission of/ }).click();
+    const other = await openPage(`${bookingApiUrl}/door#secret=${doorSecret}`, { timezoneId: 'America/Los_Angeles' });
+    await other.getByRole('button', { name: /^Spring Gala/ }).click();
+    await other.getByRole('searchbox').fill('soren');
+    await click(other, 'Check');
+    await other.getByRole('button', { name: /^Undo the admission of/ }).click();
+    await other.getByText(/was admitted at \d\d:\d\d CES?T\./).waitFor();
     await click(door, 'Undo it');
-    await door.getByRole('button', { name: /^Admit / }).waitFor();
-    await office.getByText(/undone on .* at <b>North<\/b>/).waitFor();
+    await door.getByRole('button', { name: /^Admit / }).click();
+    await door.getByRole('button', { name: /^Undo the admission of/ }).waitFor();
+    await click(other, 'Undo it');
+    await other.getByRole('dialog', { name: 'Nothing was undone' }).waitFor();
+    await office.getByText(/undone on .* CES?T at <b>North<\/b>/).waitFor();
+    expect(await office.getByRole('list', { name: 'Timeline' }).locator('time').first().innerText()).toMatch(/CES?T$/);
     expect(await office.title()).toMatch(/^Order \w+ for Spring Gala \(.*19:30 \S+\)/);
 
     await office.goto(`${system.url}/sale?event=spring-gala`);
@@ -186,7 +196,7 @@ describe('the console', { tags: 'chromium' }, () => {
     const sections = [{ name: 'A', rows: 1, seats: 20, price: 95 }];
     await page.getByRole('textbox').fill(JSON.stringify({ ...moved, test: true, currency: 'EUR', sections }));
     await click(page, 'Apply the changes');
-    await page.getByRole('dialog').getByText('Hamlet (Sat 19 May 2435, 14:30)').waitFor();
+    await page.getByRole('dialog').getByText('Hamlet (Sat 19 May 2435, 14:30').waitFor();
     const audit = await system.stack.seatlog('audit', '--event', shop.eventId);
     expect(audit).toMatch(/sold\n +Gala \d+ \(\w+ 5 Apr 2999, 19:30\)/);
   });

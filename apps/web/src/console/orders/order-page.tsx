@@ -107,8 +107,11 @@ function TicketState({
 }: PartProps & { readonly ticket: OperatorOrderDetails['tickets'][number] }) {
   const { post, failure } = useAction();
   const { seatId, admittedAt } = ticket;
+  const [isOutdated, setOutdated] = useState(false);
   const undo = async () => {
-    await post(`/api/orders/${order.orderId}/undone-admissions`, { seatId, admittedAt });
+    const url = `/api/orders/${order.orderId}/undone-admissions`;
+    const changed = await post<OperatorOrderDetails>(url, { seatId, admittedAt });
+    setOutdated(changed?.tickets.some((each) => each.seatId === seatId && each.admittedAt !== null) === true);
     onChange();
   };
   return (
@@ -126,6 +129,11 @@ function TicketState({
             {describeUndoing(undone, order.timeZone)}
           </p>
         ))}
+      {isOutdated && admittedAt !== null && (
+        <p class="message alarm" role="alert">
+          Nothing was undone, because the ticket has been admitted again in the meantime.
+        </p>
+      )}
       <FailureMessage failure={failure} />
     </>
   );

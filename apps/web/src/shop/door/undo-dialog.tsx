@@ -13,6 +13,7 @@ interface UndoDialogProps {
   readonly ticket: AdmittedTicket;
   readonly gate: string;
   readonly timeZone: string;
+  /** Called when the ticket does not have this admission any more, whoever has undone it. */
   readonly onUndone: () => void;
   readonly onClose: () => void;
 }
@@ -26,14 +27,34 @@ export function UndoDialog({
   onClose,
 }: UndoDialogProps) {
   const [problem, setProblem] = useState('');
+  const [isOutdated, setOutdated] = useState(false);
   const undo = async () => {
     const body: UndoRequest = { code, admittedAt, gate };
-    const reply = await sendRequest(`${eventUrl}/undone-admissions`, { method: 'POST', body });
-    if (reply.ok) onUndone();
-    else setProblem(`${reply.problem?.detail ?? 'There is no connection'}. Try again.`);
+    const reply = await sendRequest<{ readonly undone: boolean }>(`${eventUrl}/undone-admissions`, {
+      method: 'POST',
+      body,
+    });
+    if (!reply.ok) setProblem(`${reply.problem?.detail ?? 'There is no connection'}. Try again.`);
+    else if (reply.value.undone) onUndone();
+    else setOutdated(true);
   };
+  if (isOutdated) {
+    return (
+      <Dialog key="outdated" title="Nothing was undone" onClose={onUndone}>
+        <p>
+          This admission of {place} had already been undone. The ticket may have been admitted again since. Search for
+          the guest to see its state.
+        </p>
+        <div class="actions">
+          <button type="button" class="button" data-focus onClick={onUndone}>
+            Close
+          </button>
+        </div>
+      </Dialog>
+    );
+  }
   return (
-    <Dialog title="Undo this admission?" onClose={onClose}>
+    <Dialog key="question" title="Undo this admission?" onClose={onClose}>
       <p>
         {place} was admitted at {formatMinute(admittedAt, timeZone)}. The ticket will open the door again, and the
         organiser will see that this door has undone its admission.
