@@ -93,9 +93,14 @@ describe('the console', { tags: 'chromium' }, () => {
     await expectAccessible(door);
     const scan = async (typed: string) =>
       (await Promise.all([door.waitForRequest(/scans$/), door.keyboard.type(`${typed}\n`)]))[0].postDataJSON();
-    await door.getByLabel('Name of this door').focus();
-    expect(await scan(`North${code}`)).toMatchObject({ code, gate: 'North' });
-    expect(await door.getByLabel('Name of this door').inputValue()).toBe('North');
+    await click(door, 'Name this door …');
+    await door.keyboard.type('North\n');
+    await click(door, 'Rename North …');
+    // A wireless scanner can pause within a code.
+    await door.keyboard.type(code.slice(0, 20));
+    await door.keyboard.press(code[20], { delay: 1300 });
+    expect(await scan(code.slice(21))).toMatchObject({ code, gate: 'North' });
+    await door.getByRole('dialog').waitFor({ state: 'detached' });
     await click(door, 'Undo the admission …');
     await door.getByRole('dialog').waitFor();
     expect(await scan(code)).toMatchObject({ code });
@@ -156,7 +161,9 @@ describe('the console', { tags: 'chromium' }, () => {
 
     const door = await openPage(`${bookingApiUrl}/door#secret=${doorSecret}`);
     await door.getByRole('button', { name: /^Spring Gala/ }).click();
+    await click(door, 'Name this door …');
     await door.getByLabel('Name of this door').fill('<b>North</b>');
+    await click(door, 'Save');
     await door.getByRole('searchbox').fill('soren');
     await door.route(/search=/, (route) => route.abort());
     await click(door, 'Check');

@@ -12,6 +12,7 @@ import { useTitle } from '../../page/use-title.ts';
 import { ThemeSwitch } from '../../theme/theme-switch.tsx';
 import { SearchedEvents } from '../searched-events.tsx';
 import { Camera } from './camera.tsx';
+import { NameDialog } from './door-name.tsx';
 import styles from './door.module.css';
 import { GuestList, SearchProgress } from './guest-list.tsx';
 import { ScanOutcomes } from './scan-outcome.tsx';
@@ -98,6 +99,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
   const [hasCamera, setCamera] = useState(false);
   const [problem, setProblem] = useState('');
   const [undoing, setUndoing] = useState<AdmittedTicket | null>(null);
+  const [isNaming, setNaming] = useState(false);
   const counts = usePolled<DoorCounts>(url, POLL_MS);
   const found = usePolled<Found<DoorOrder>>(
     search === '' ? null : `${url}/orders?search=${encodeURIComponent(search)}`,
@@ -112,6 +114,7 @@ function Door({ event }: { readonly event: DoorEvent }) {
   const scanNext = (code: string) => {
     setSearch('');
     setUndoing(null);
+    setNaming(false);
     scan(code);
   };
   useKeyboardScanner(scanNext);
@@ -180,12 +183,21 @@ function Door({ event }: { readonly event: DoorEvent }) {
           onClose={() => setUndoing(null)}
         />
       )}
-      <Settings event={event} onProblem={setProblem} />
+      {isNaming && (
+        <NameDialog name={gate.value} onSave={(name) => (gate.value = name)} onClose={() => setNaming(false)} />
+      )}
+      <Settings event={event} onName={() => setNaming(true)} onProblem={setProblem} />
     </>
   );
 }
 
-function Settings({ event, onProblem }: { readonly event: DoorEvent; readonly onProblem: (text: string) => void }) {
+interface SettingsProps {
+  readonly event: DoorEvent;
+  readonly onName: () => void;
+  readonly onProblem: (text: string) => void;
+}
+
+function Settings({ event, onName, onProblem }: SettingsProps) {
   const sort = listOrder.value || 'name';
   const saveList = async () => {
     const isSaved = await download(
@@ -196,15 +208,9 @@ function Settings({ event, onProblem }: { readonly event: DoorEvent; readonly on
   };
   return (
     <footer>
-      <label>
-        Name of this door
-        <input
-          class="field"
-          maxLength={40}
-          value={gate}
-          onInput={({ currentTarget }) => (gate.value = currentTarget.value)}
-        />
-      </label>
+      <button type="button" class="button" onClick={onName}>
+        {gate.value === '' ? 'Name this door …' : `Rename ${gate.value} …`}
+      </button>
       <button type="button" class="button" onClick={() => (chosenEventId.value = '')}>
         Change the event
       </button>

@@ -4,7 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 export const SCANNED = /^(?=.*\d)[^\s@]{40,}$/;
 /** The code of a ticket is also recognised directly after something that a person has typed. */
 const TICKET = /T1[\dA-F]{52}$/i;
-/** A scanner does not pause for this long within a code. */
+/** A longer pause usually separates what a person has typed from a code. But a wireless scanner can pause within one. */
 const MAX_PAUSE_MS = 1000;
 const MAX_KEYS = 4096;
 
@@ -27,12 +27,11 @@ export function useKeyboardScanner(onCode: (code: string) => void): void {
     let keys: Key[] = [];
     const read = (event: KeyboardEvent): void => {
       const { key, timeStamp: at, target } = event;
-      if (at - (keys.at(-1)?.at ?? at) > MAX_PAUSE_MS || keys.length > MAX_KEYS || key === 'Backspace') keys = [];
+      if (keys.length > MAX_KEYS || key === 'Backspace') keys = [];
       const field = target instanceof HTMLInputElement ? target : null;
       if (key.length === 1) keys.push({ key, at, field, text: field?.value ?? '' });
       if (key !== 'Enter' && key !== 'Tab') return;
-      const typed = keys.map((each) => each.key).join('');
-      const [code] = TICKET.exec(typed) ?? SCANNED.exec(typed) ?? [];
+      const code = findCode(keys);
       const first = code === undefined ? undefined : keys.at(-code.length);
       keys = [];
       if (code === undefined) return;
@@ -43,6 +42,13 @@ export function useKeyboardScanner(onCode: (code: string) => void): void {
     addEventListener('keydown', read, { capture: true });
     return () => removeEventListener('keydown', read, { capture: true });
   }, []);
+}
+
+/** Returns the code at the end of these keys. */
+function findCode(keys: readonly Key[]): string | undefined {
+  const typed = keys.map(({ key }) => key).join('');
+  const afterPause = keys.findLastIndex(({ at }, index) => at - (keys[index - 1]?.at ?? -Infinity) > MAX_PAUSE_MS);
+  return (TICKET.exec(typed) ?? SCANNED.exec(typed.slice(afterPause)) ?? SCANNED.exec(typed))?.[0];
 }
 
 function restore(field: HTMLInputElement, text: string): void {
