@@ -108,6 +108,11 @@ describe('the console', { tags: 'chromium' }, () => {
 
     await office.goto(`${system.url}/orders?search=muller`);
     await office.getByRole('row', { name }).getByRole('link').click();
+    await office.getByLabel('Address').fill('ben');
+    await click(office, 'Send the tickets');
+    expect(await office.getByRole('alert').innerText()).toBe(
+      'The email address must be one address, such as anna@example.org.',
+    );
     await office.getByLabel('Address').fill('ben@example.org');
     await office.getByText("replaces the order's address. anna@example.org").waitFor();
     await click(office, 'Cancel and refund …');

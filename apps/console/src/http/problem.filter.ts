@@ -43,5 +43,13 @@ function problemOf(error: HttpException): Problem {
   if (error instanceof ProblemException) return error.problem;
   // The validation pipe reports a list of messages.
   const { message = error.message } = error.getResponse() as { message?: string | readonly string[] };
-  return { code: HttpStatus[error.getStatus()] ?? 'INTERNAL', detail: [message].flat().join('. '), hint: '' };
+  const code = HttpStatus[error.getStatus()] ?? 'INTERNAL';
+  if (typeof message === 'string') return { code, detail: message, hint: '' };
+  return { code, detail: message.join('. '), hint: '', issues: message.map(toIssue) };
+}
+
+/** The pipe puts the path of a field before its message, such as `seats.0: Invalid input`. */
+function toIssue(line: string): { field: string; message: string } {
+  const [, field = '', message = line] = /^([\w.-]+): (.*)$/s.exec(line) ?? [];
+  return { field, message };
 }

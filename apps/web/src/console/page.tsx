@@ -3,10 +3,13 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { announce } from '../page/announcer.tsx';
 import type { Failure } from '../page/http.ts';
+import { describeIssues } from '../page/invalid-fields.ts';
 import { SecretForm } from '../page/secret-form.tsx';
 import { useTitle } from '../page/use-title.ts';
 
 const COPIED_MS = 2000;
+/** These codes say less than the sentence before them. */
+const PLAIN_CODES: ReadonlySet<string> = new Set(['BAD_REQUEST', 'VALIDATION', 'NOT_FOUND', 'CONFLICT']);
 
 export interface PageProps {
   /** Title of the tab. */
@@ -83,12 +86,15 @@ export function FailureMessage({ failure }: { readonly failure: Failure | null }
   if (command !== undefined) return <CommandToRun sentence={sentence} command={command} />;
   return (
     <p class="message alarm" role="alert">
-      {problem === null
-        ? 'The console does not respond. Check that it is running.'
-        : `${problem.detail} ${problem.hint}`}
-      {problem !== null && <code>{problem.code}</code>}
+      {describeProblem(problem)}
+      {problem !== null && !PLAIN_CODES.has(problem.code) && <code>{problem.code}</code>}
     </p>
   );
+}
+
+function describeProblem(problem: Failure['problem']): string {
+  if (problem === null) return 'The console does not respond. Check that it is running.';
+  return problem.issues === undefined ? `${problem.detail} ${problem.hint}` : describeIssues(problem.issues);
 }
 
 /** Lets wide content scroll sideways, also with the keyboard. */

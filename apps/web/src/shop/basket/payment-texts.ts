@@ -1,6 +1,7 @@
 /** Texts of the payment, and of its confirmation by the bank. */
 import type { Problem } from '@seatlog/contracts';
 import { formatMinute, formatMoney } from '../../page/formats.ts';
+import { describeIssues } from '../../page/invalid-fields.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 import { AGAIN, causes, NO_SESSION } from './refusal-texts.ts';
 
@@ -33,6 +34,7 @@ function explain(problem: Problem): readonly [cause: string, next: string] {
   if (code === 'PAYMENT_DECLINED') return declines[reason] ?? ['Your card was declined.', OTHER_CARD];
   if (problem.issues?.[0]?.field === 'email')
     return ['The email address is not valid.', 'Please enter one address, such as anna@example.org.'];
+  if (problem.issues !== undefined) return [describeIssues(problem.issues), ''];
   if (total !== undefined) return [`The total has changed to ${formatMoney(total)}.`, 'Please check it and pay again.'];
   return causes[code] ?? [`Your order could not be placed: ${detail}.`, ''];
 }
@@ -67,10 +69,7 @@ export const paymentTexts = {
     // Without its session, the page cannot find out what became of an earlier request.
     if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
     const [cause, next] = explain(problem);
-    if (isInDoubt)
-      return problem.code === 'VALIDATION'
-        ? `Please check your details: ${problem.detail}.`
-        : `${cause} ${next}`.trimEnd();
+    if (isInDoubt) return `${cause} ${next}`.trimEnd();
     const areKept = isHeld && !problem.code.startsWith('SALE_');
     return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();
   },

@@ -152,7 +152,11 @@ export const ticketTexts = {
     sending: "Your cancellation can't be confirmed at the moment. We keep trying, so please keep this page open.",
     accepted: 'We have your cancellation, but it is taking longer than usual. You can close this page.',
   },
-  notCancelled: ({ detail }: Problem) => `Your order has not been cancelled. ${detail}. Your ticket is still valid.`,
+  notCancelled: ({ detail }: Problem, timeZone: string | undefined) => {
+    // The API writes a deadline for programs.
+    const cause = detail.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/, (time) => formatStart(time, timeZone));
+    return `Your order has not been cancelled. ${cause}. Your ticket is still valid.`;
+  },
   chooseOthers: 'Choose other seats',
   refundableUntil: (time: string, timeZone: string | undefined, isPast: boolean) =>
     `This ticket ${isPast ? 'could' : 'can'} be cancelled until ${formatStart(time, timeZone)}.`,
