@@ -79,12 +79,35 @@ describe('a phone', { tags: 'chromium' }, () => {
     const more = page.getByRole('button', { name: 'One place more in B' });
     const boxes = () => Promise.all([more.boundingBox(), page.getByRole('complementary').boundingBox()]);
     const before = await boxes();
-    for (const summary of ['1 seat · €50', '2 seats · €100']) {
+    for (const summary of ['1 place · €50', '2 places · €100']) {
       await page.touchscreen.tap(before[0]!.x + 10, before[0]!.y + 10);
       await page.getByText(summary).waitFor();
     }
     await page.getByText('Held for').first().waitFor();
     expect(await boxes()).toEqual(before);
+  });
+
+  it.each([
+    ['++-', 1],
+    ['+-', 0],
+    ['+-+', 1],
+    ['+++---', 0],
+    ['+--++', 2],
+  ])('holds the standing places of the taps %s during a slow request', async (taps, count) => {
+    const sections = [{ name: 'B', price: 5000, standing: true, rows: [{ name: '1', from: 1, count: 8 }] }];
+    const shop = await startShop({ plans: [{ ...createPlan('club', 1, 1, 8), sections }] });
+    const page = await openPage(shop.url, phone);
+    const slow = Promise.withResolvers<void>();
+    await page.route('**/basket/best', (route) => slow.promise.then(() => route.continue()));
+    for (const tap of taps) await page.getByRole('button', { name: tap === '+' ? 'place more' : 'place fewer' }).tap();
+    const shown = page.getByRole('group', { name: 'Standing places in B' }).locator('output');
+    expect(await shown.textContent()).toBe(String(count));
+    const picked = page.waitForResponse('**/basket/best');
+    slow.resolve();
+    await picked;
+    await expect.poll(() => shop.hall.counts.held).toBe(count);
+    await expect.poll(() => page.locator('aside li').count()).toBe(count);
+    expect(await shown.textContent()).toBe(String(count));
   });
 
   it('W15: can choose seats on the map with single taps', async () => {

@@ -177,8 +177,8 @@ export const hallTexts = {
 
   // Basket
   basket: 'Your basket',
-  hint: (isHeld: boolean, max: number) =>
-    `Choose up to ${max} seats.${isHeld ? ' A timer then shows how long they are held.' : ''}`,
+  hint: ({ sections }: HallLayout, isHeld: boolean, max: number) =>
+    `Choose up to ${plural(max, sections.every(({ isStanding }) => isStanding) ? 'place' : 'seat')}.${isHeld ? ' A timer then shows how long they are held.' : ''}`,
   /** Null while seats are available. */
   shortage: (counts: SeatCounts | null) =>
     counts &&
@@ -201,7 +201,10 @@ export const hallTexts = {
     return [...rows].map(([row, ofRow]) => placeInRow(layout, row, ofRow)).join('; ');
   },
   remove: (layout: HallLayout, seat: number) => `Remove ${lower(seatName(layout, seat))}`,
-  summary: (count: number, amount: string) => `${plural(count, 'seat')} · ${amount}`,
+  summary: (layout: HallLayout, seats: readonly number[], amount: string) => {
+    const hasStanding = seats.some((seat) => layout.rowOf(seat).section.isStanding);
+    return `${plural(seats.length, hasStanding ? 'place' : 'seat')} · ${amount}`;
+  },
   taken: (layout: HallLayout, seats: readonly number[]) =>
     `${seatNumbers(layout, seats)} ${seats.length === 1 ? 'has' : 'have'} just been taken.`,
   /** Names whatever differs from the seat that was taken. */

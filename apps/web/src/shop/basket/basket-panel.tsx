@@ -70,7 +70,7 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           <button type="button" aria-expanded={isOpen} onClick={() => (isOpen.value = !isOpen.value)}>
             <Icon name={isOpen.value ? 'down' : 'up'} />
             <span>
-              <b>{texts.summary(seats.length, amount)}</b>
+              <b>{texts.summary(hall.layout, seats, amount)}</b>
               {secondsLeft !== null && <small>{texts.heldForTime(secondsLeft)}</small>}
             </span>
           </button>
@@ -124,7 +124,7 @@ function contentsOf(basket: Basket, paying: PaymentState, isOnSale: boolean): Co
 /** What an empty basket says. A payment that came too late for the sale keeps its outcome. */
 function Hint({ hall, basket, payment, hasHolds, sale }: BasketPanelProps) {
   const hint = useMemo(
-    () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hasHolds, basket.maxSeats)),
+    () => computed(() => texts.shortage(hall.counts.value) ?? texts.hint(hall.layout, hasHolds, basket.maxSeats)),
     [hall, hasHolds, basket],
   );
   if (sale.state.value === 'open') return <p class={styles['hint']}>{hint}</p>;

@@ -54,6 +54,8 @@ export class Basket {
   readonly isLocked = signal(false);
   /** Ids of the session's orders that wait for 3-D Secure. */
   readonly challenges: Signal<readonly string[]> = signal([]);
+  /** The seats that the latest search for the best ones has chosen. */
+  readonly found: Signal<readonly number[]> = signal([]);
   readonly maxSeats: number;
   readonly currency: string;
   #isClosed = false;
@@ -70,6 +72,8 @@ export class Basket {
   #sending: Promise<void> | null = null;
   /** Seats that the server has yet to pick. A wish for a section adds to the basket; any other replaces its seats. */
   readonly #wishes: Signal<readonly SeatWish[]> = signal([]);
+  /** Seats of the first wish that the visitor has taken back. Its request may be in flight, so they are released after it. */
+  readonly #unwanted = signal(0);
 
   constructor(options: BasketOptions) {
     const { layout } = options.hall;
@@ -140,27 +144,47 @@ export class Basket {
       this.#change(seats.filter((other) => other !== seat));
       announce(texts.released(hall.layout, seat));
     } else if (hall.lookOf(seat) !== 'free') announce(texts.seat(hall.layout, seat, hall.lookOf(seat)));
-    else if (this.#hasRoomFor(seats.length + 1)) this.#choose([...seats, seat]);
+    else if (this.#hasRoomFor(seats.length + this.#countWished() + 1)) this.#choose([...seats, seat]);
   }
 
   /** Replaces the seats with the best ones. Standing places stay. */
   suggest(wish: SeatWish): void {
     const standing = this.seats.peek().filter((seat) => this.#isStanding(seat));
-    if (this.#hasRoomFor(standing.length + wish.count)) this.#wish(wish);
+    if (this.#hasRoomFor(standing.length + this.#countWished() + wish.count)) this.#wish(wish);
   }
 
   /** Returns the number of places in a standing room, including those that are still being picked. */
   countIn(section: LayoutSection): number {
-    const wishes = this.#wishes.value.filter((wish) => wish.section === section.name);
-    return wishes.reduce((sum, { count }) => sum + count, this.#seatsIn(section, this.seats.value).length);
+    return this.#seatsIn(section, this.seats.value).length + this.#countWished(section);
   }
 
   /** Adds or removes a place in a standing room. */
   step(section: LayoutSection, change: -1 | 1): void {
     const last = this.#seatsIn(section, this.seats.peek()).at(-1);
-    if (change < 0) return last === undefined ? undefined : this.toggle(last);
-    const count = this.#wishes.peek().reduce((sum, wish) => sum + wish.count, this.seats.peek().length);
-    if (this.#hasRoomFor(count + 1)) this.#wish({ count: 1, section: section.name });
+    if (change > 0) {
+      const count = this.#wishes.peek().reduce((sum, wish) => sum + wish.count, this.seats.peek().length);
+      if (this.#hasRoomFor(count - this.#unwanted.peek() + 1)) this.#wish({ count: 1, section: section.name });
+    } else if (this.#countWished(section) > 0) this.#reduceWish(section);
+    else if (last !== undefined) this.toggle(last);
+  }
+
+  /** Returns the number of standing places that are still being picked, by default in all sections. */
+  #countWished(section?: LayoutSection): number {
+    return this.#wishes.value.reduce((sum, wish, index) => {
+      const isCounted = section === undefined ? wish.section !== undefined : wish.section === section.name;
+      return isCounted ? sum + wish.count - (index === 0 ? this.#unwanted.value : 0) : sum;
+    }, 0);
+  }
+
+  /** Takes one place from the latest wish for a section. */
+  #reduceWish({ name }: LayoutSection): void {
+    const wishes = this.#wishes.peek();
+    const latest = wishes.findLastIndex(({ section }) => section === name);
+    if (latest === 0) this.#unwanted.value += 1;
+    else {
+      const reduced = wishes.map((wish, index) => (index === latest ? { ...wish, count: wish.count - 1 } : wish));
+      this.#wishes.value = reduced.filter(({ count }) => count > 0);
+    }
   }
 
   /** Holds the seats that are still free after a hold has ended, and as many standing places as before. */
@@ -181,6 +205,8 @@ export class Basket {
   }
 
   releaseAll(): void {
+    this.#wishes.value = this.#wishes.peek().slice(0, 1);
+    this.#unwanted.value = this.#wishes.peek()[0]?.count ?? 0;
     this.#change([]);
   }
 
@@ -242,6 +268,7 @@ export class Basket {
   /** Forgets the seats without releasing them, because they have been bought. */
   clear(): void {
     this.#wishes.value = [];
+    this.#unwanted.value = 0;
     this.timer.stop();
     this.#token = undefined;
     this.#sent = [];
@@ -380,22 +407,29 @@ export class Basket {
     const held = reply?.ok === true ? this.#toSeats(reply.value.seatIds) : [];
     // Without holds, the same rules pick from what the map shows.
     const picked = reply === null ? new SeatPicker(hall.layout).pick(wish, isFree) : null;
-    const seats = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
+    const offered = picked?.seats ?? held.filter((seat) => !before.includes(seat) || replaced.includes(seat));
+    const seats = offered.slice(this.#unwanted.peek());
     batch(() => {
       this.#wishes.value = this.#wishes.peek().slice(1);
+      this.#unwanted.value = 0;
       if (isSoldOut || (reply === null && picked === null)) {
         const text = texts.noneFound(wish, seatsLeft(hall, wish));
         this.#notify({ type: 'none-found', text }, text);
       }
-      if (seats.length === 0) return;
       // The visitor may have changed the basket in the meantime.
-      this.#choose([...new Set([...this.seats.peek().filter((seat) => !replaced.includes(seat)), ...seats])]);
+      const kept = this.seats.peek().filter((seat) => !replaced.includes(seat));
+      if (seats.length > 0) this.#choose([...new Set([...kept, ...seats])]);
       if (reply?.ok === true) this.#accept(held, reply.value);
       const isTogether = (reply?.ok === true ? reply.value : picked)?.isTogether === true;
-      if (!isTogether) this.#notify({ type: 'apart' }, texts.apart);
-      if (replaced.some((seat) => !seats.includes(seat)))
-        this.notice.value = { type: 'replaced', seats: replaced, isTogether };
+      if (seats.length > 0) this.#reportPick(seats, replaced, isTogether);
     });
+  }
+
+  #reportPick(seats: readonly number[], replaced: readonly number[], isTogether: boolean): void {
+    if (!seats.some((seat) => this.#isStanding(seat))) this.found.value = seats;
+    if (!isTogether) this.#notify({ type: 'apart' }, texts.apart);
+    if (replaced.some((seat) => !seats.includes(seat)))
+      this.notice.value = { type: 'replaced', seats: replaced, isTogether };
   }
 
   #accept(requested: readonly number[], { token, seats: held, refused, hold, unheld = [] }: HeldSeats): void {
