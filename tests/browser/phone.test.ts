@@ -1,12 +1,20 @@
 // @module-tag long
 import { createPlan } from '@seatlog/web/testing';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { confirmation } from './shop-page.ts';
 import { textFaults } from './text-faults.ts';
 
 const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true };
+const smallest = { ...phone, viewport: { width: 320, height: 568 } };
+
+/** Returns whether a finger reaches the top and the bottom of an element without scrolling. */
+const isUncovered = (locator: Locator) =>
+  locator.evaluate((element) => {
+    const { x, width, top, bottom } = element.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) => element.contains(document.elementFromPoint(x + width / 2, y)));
+  });
 
 /** Returns what is too small for a finger, and whether the page is wider than the screen. */
 const problemsOf = (page: Page) =>
@@ -108,6 +116,16 @@ describe('a phone', { tags: 'chromium' }, () => {
     await expect.poll(() => shop.hall.counts.held).toBe(count);
     await expect.poll(() => page.locator('aside li').count()).toBe(count);
     expect(await shown.textContent()).toBe(String(count));
+  });
+
+  it('W15: finds seats at a chosen price, and shows them in the list', async () => {
+    const page = await openPage((await startShop()).url, smallest);
+    await page.getByLabel('Price').selectOption({ label: '€25' });
+    await page.getByRole('button', { name: 'Find seats' }).tap();
+    await page.getByText('2 seats · €50').waitFor();
+    await page.getByRole('button', { name: /Balcony/, expanded: true }).waitFor();
+    await expect.poll(() => isUncovered(page.getByRole('checkbox', { checked: true }).first())).toBe(true);
+    await expect.poll(() => problemsOf(page)).toEqual(none);
   });
 
   it('W15: can choose seats on the map with single taps', async () => {

@@ -1,7 +1,7 @@
 /** The same seats as a list: one line per row. Adjacent free seats form a group. */
 import type { Signal } from '@preact/signals';
 import { groupSeats, type LayoutRow, type LayoutSection } from '@seatlog/seating-plans';
-import { useRef } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { hallTexts as texts } from './hall-texts.ts';
 import { Icon } from '../theme/icon.tsx';
 import type { Hall } from './hall.ts';
@@ -17,9 +17,19 @@ interface SeatListProps {
   readonly onToggle: (seat: number) => void;
 }
 
-export function SeatList({ hall, openSection, onToggle }: SeatListProps) {
+/** Scrolls to the visitor's seats whenever a search has `found` new ones. */
+export function SeatList({
+  hall,
+  openSection,
+  found,
+  onToggle,
+}: SeatListProps & { readonly found: readonly number[] }) {
+  const list = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (found.length > 0) list.current?.querySelector(':checked')?.scrollIntoView({ block: 'center' });
+  }, [found]);
   return (
-    <div class={styles['list']}>
+    <div ref={list} class={styles['list']}>
       {hall.layout.sections
         .filter(({ isStanding }) => !isStanding)
         .map((section) => (

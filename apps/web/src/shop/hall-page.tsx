@@ -194,6 +194,15 @@ function Seats({ hall, basket, openSection, view, focusedSeat, turnEndsAt, isOnS
     // The map begins with the whole hall.
     openSection.value = next === 'list' ? (openSection.peek() ?? 0) : null;
   };
+  // The found seats come into view: the list opens their section, and the map returns to the whole hall.
+  useLayoutEffect(
+    () =>
+      basket.found.subscribe(([seat]) => {
+        if (seat !== undefined)
+          openSection.value = view.peek() === 'list' ? hall.layout.rowOf(seat).section.index : null;
+      }),
+    [hall, basket, openSection, view],
+  );
   const isMap = view.value === 'map';
   const hasOverview = isNarrow.value && isMap && openSection.value === null;
   // On phones, an open section of the map gets the whole screen.
@@ -239,7 +248,7 @@ function Seats({ hall, basket, openSection, view, focusedSeat, turnEndsAt, isOnS
           />
         </DrawingBoundary>
       ) : (
-        <SeatList hall={hall} openSection={openSection} onToggle={toggle} />
+        <SeatList hall={hall} openSection={openSection} found={basket.found.value} onToggle={toggle} />
       )}
       <div class={styles['below']}>
         <Legend layout={hall.layout} />
