@@ -128,6 +128,22 @@ describe('a phone', { tags: 'chromium' }, () => {
     await expect.poll(() => problemsOf(page)).toEqual(none);
   });
 
+  it.each([
+    [320, 568, 1],
+    [320, 568, 6],
+    [390, 664, 3],
+  ])('W15: shows the pay button on %i × %i pixels with %i seats', async (width, height, count) => {
+    const shop = await startShop({ plans: [createPlan('club', 2, 8, 6)] });
+    const page = await openPage(shop.url, { ...phone, viewport: { width, height } });
+    const seats = page.getByRole('checkbox');
+    expect(await isUncovered(seats.nth(5)), 'the first row').toBe(true);
+    for (let seat = 0; seat < count; seat += 1) await seats.nth(seat).tap();
+    await page.getByRole('button', { name: 'Pay', exact: true }).tap();
+    await expect.poll(() => isUncovered(page.getByRole('button', { name: /^Pay €/ }))).toBe(true);
+    await page.getByLabel('Email').focus();
+    await expect.poll(() => isUncovered(page.getByLabel('Email'))).toBe(true);
+  });
+
   it('W15: can choose seats on the map with single taps', async () => {
     const shop = await startShop();
     const page = await openPage(shop.url, phone);

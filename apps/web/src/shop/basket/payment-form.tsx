@@ -75,28 +75,30 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
         ) : (
           <StripeCard field={card} settings={stripe} total={total} />
         ))}
-      <SaleTerms hall={hall} isFree={isFree} />
-      {problem !== null && (
-        <p class="message alarm" id="problem" role="alert">
-          {texts.problem(problem, isHeld, isInDoubt)}
-        </p>
-      )}
-      {isInDoubt && <DoubtNotice />}
-      {state.type === 'waiting' ? (
-        <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
-      ) : (
-        <div class={styles['actions']}>
-          {/* Not disabled while sending, because the button has the focus. */}
-          <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
-            {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
-          </button>
-          {isHeld && basket.timer.extensionsLeft.value > 0 && (
-            <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
-              {texts.extend}
+      <div class={styles['decision']}>
+        <SaleTerms hall={hall} isFree={isFree} />
+        {problem !== null && (
+          <p class="message alarm" id="problem" role="alert">
+            {texts.problem(problem, isHeld, isInDoubt)}
+          </p>
+        )}
+        {isInDoubt && <DoubtNotice />}
+        {state.type === 'waiting' ? (
+          <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
+        ) : (
+          <div class={styles['actions']}>
+            {/* Not disabled while sending, because the button has the focus. */}
+            <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
+              {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
             </button>
-          )}
-        </div>
-      )}
+            {isHeld && basket.timer.extensionsLeft.value > 0 && (
+              <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
+                {texts.extend}
+              </button>
+            )}
+          </div>
+        )}
+      </div>
     </form>
   );
 }
