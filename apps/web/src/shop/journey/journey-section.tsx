@@ -18,6 +18,7 @@ interface JourneySectionProps {
   readonly orderId: string;
   /** Shows the steps of the refund instead of those of the order. */
   readonly isRefund: boolean;
+  readonly isEventCancelled: boolean;
   /** The header `Server-Timing` of the response. Without it, the steps before the response are unknown. */
   readonly timing: string | undefined;
   /** Actions below the diagram. */
@@ -25,12 +26,12 @@ interface JourneySectionProps {
 }
 
 /** The path of an order through the system, as the console measured it. Without a console, only the actions. */
-export function JourneySection({ orderId, isRefund, timing = '', children }: JourneySectionProps) {
+export function JourneySection({ orderId, isRefund, isEventCancelled, timing = '', children }: JourneySectionProps) {
   const { consoleUrl = null } = settings.value ?? {};
   const query = timing === '' ? '' : `?timing=${encodeURIComponent(timing)}`;
   const path = `/api/journeys/${orderId}${isRefund ? '/refund' : ''}${query}`;
   const journey = useJourney(consoleUrl === null ? null : `${consoleUrl}${path}`);
-  const diagram = journey === null ? null : toDiagram(journey, isRefund);
+  const diagram = journey === null ? null : toDiagram(journey, isRefund, isEventCancelled);
   const [record] = journey?.seats ?? [];
   const simulated = simulatedText(journey?.simulated);
   return (

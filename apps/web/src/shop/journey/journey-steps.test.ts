@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { orderJourney, refundJourney } from '../../../testing/journeys.ts';
 import { toDiagram } from './journey-steps.ts';
+import { journeyTexts } from './journey-texts.ts';
 
 const seats = ['spring-gala:A-4-18', 'spring-gala:A-4-19'];
 
@@ -18,6 +19,12 @@ describe('the diagram of a journey', () => {
       ['Capture', 312, true],
     ]);
     expect(diagram).toMatchObject({ respondedAt: 9.1, end: 312, ticks: [0, 5, 10, 15, 20] });
+  });
+
+  it('W10: does not call the seats of a cancelled event free', () => {
+    const diagram = toDiagram(refundJourney(seats, false), true, true);
+    expect(journeyTexts.headline(diagram, true)).toBe('Refunded');
+    expect(diagram.steps.map(({ name }) => name)).not.toContain('Seats free');
   });
 
   it('W9: explains the steps', () => {

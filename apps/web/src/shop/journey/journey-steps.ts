@@ -50,8 +50,9 @@ const steps = [
 const atProvider: ReadonlySet<string> = new Set(steps.slice(-3));
 const background: ReadonlySet<string> = new Set(steps.slice(4));
 
-export function toDiagram(journey: Journey, isRefund: boolean): JourneyDiagram {
-  const { hops } = journey;
+/** The seats of a cancelled event leave the order too, but nobody can buy them. */
+export function toDiagram(journey: Journey, isRefund: boolean, isEventCancelled = false): JourneyDiagram {
+  const hops = journey.hops.filter(({ what }) => !isEventCancelled || what !== 'seat-free');
   const find = (what: Hop['what']) => hops.find((hop) => hop.what === what);
   const copies = hops.filter(({ what }) => what === 'append' || what === 'replica');
   // The background reacts to the record in the log, so a step with only one time has lasted since then.

@@ -146,9 +146,10 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
           key={`${hasEnded} ${hasEnded && seats.every(({ refund }) => refund === 'refunded')}`}
           orderId={orderId}
           isRefund={hasEnded}
+          isEventCancelled={isEventCancelled(current, event)}
           timing={hasEnded ? stored?.refundTiming : stored?.timing}
         >
-          {hasEnded && current.reason !== 'EVENT_CANCELLED' && (
+          {hasEnded && !isEventCancelled(current, event) && (
             <a class="button" href={`/hall/${current.eventId}`}>
               {texts.chooseOthers}
             </a>
@@ -190,6 +191,11 @@ function Heading({ status: current, event }: Pick<TicketViewProps, 'status' | 'e
       {title}
     </h1>
   );
+}
+
+/** An order may have ended for another reason before its event was cancelled. */
+function isEventCancelled({ reason }: ReservationStatus, event: TicketEvent['event']): boolean {
+  return reason === 'EVENT_CANCELLED' || event?.cancelledAt !== undefined;
 }
 
 /** An issued order has no payment to follow, and its holder cannot cancel it. */

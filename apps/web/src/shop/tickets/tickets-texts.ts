@@ -38,7 +38,7 @@ const RECORDING = 'Your order is being recorded …';
 
 export const ticketTexts = {
   title: 'My tickets',
-  none: 'There are no tickets in this browser yet. Tickets that you have bought in another browser or app are listed there.',
+  none: 'There are no tickets in this browser yet. If you have bought some in another browser or app, open My tickets there, or have their links sent to you below.',
   choose: 'Choose seats',
   stored: 'These are the tickets of this browser. Save the link of a ticket to open it on another device.',
   incomplete: {
