@@ -220,6 +220,9 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Keep them' }).click();
     await apply({ blocked: ['A/1/2'], startsAt: '2999-02-03 20:00' });
     await page.getByRole('region', { name: 'Ticket' }).getByText('3 February 2999').waitFor();
+    await page.getByText(/This event has a new date: .*3 February 2999.* Before: /).waitFor();
+    await page.getByRole('link', { name: /^My tickets/ }).click();
+    await page.getByText(/New date: .*3 February 2999/).waitFor();
   });
 
   it('W3: sells two seats to a visitor who only uses the keyboard', { tags: 'long' }, async () => {

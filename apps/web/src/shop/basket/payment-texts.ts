@@ -69,6 +69,8 @@ export const paymentTexts = {
     // Without its session, the page cannot find out what became of an earlier request.
     if (problem.code === 'SESSION_REQUIRED') return NO_SESSION;
     const [cause, next] = explain(problem);
+    if (isInDoubt && problem.code === 'VALIDATION')
+      return `Please check your details. ${describeIssues(problem.issues ?? [])}`.trimEnd();
     if (isInDoubt) return `${cause} ${next}`.trimEnd();
     const areKept = isHeld && !problem.code.startsWith('SALE_');
     return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();

@@ -130,7 +130,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
       <IssuedNote status={current} />
       {order.refusal.value !== null && (
         <p class="message alarm" role="alert" tabIndex={-1} data-result>
-          {texts.notCancelled(order.refusal.value, event?.timeZone)}
+          {texts.notCancelled(order.refusal.value, event)}
         </p>
       )}
       {status === 'PENDING' && order.isDelayed.value && (

@@ -152,9 +152,9 @@ export const ticketTexts = {
     sending: "Your cancellation can't be confirmed at the moment. We keep trying, so please keep this page open.",
     accepted: 'We have your cancellation, but it is taking longer than usual. You can close this page.',
   },
-  notCancelled: ({ detail }: Problem, timeZone: string | undefined) => {
+  notCancelled: ({ detail }: Problem, event: { readonly timeZone?: string | undefined } | null) => {
     // The API writes a deadline for programs.
-    const cause = detail.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/, (time) => formatStart(time, timeZone));
+    const cause = detail.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/, (time) => formatStart(time, event?.timeZone));
     return `Your order has not been cancelled. ${cause}. Your ticket is still valid.`;
   },
   chooseOthers: 'Choose other seats',
