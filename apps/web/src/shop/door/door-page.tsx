@@ -209,7 +209,7 @@ function Settings({ event, onName, onProblem }: SettingsProps) {
   return (
     <footer>
       <button type="button" class="button" onClick={onName}>
-        {gate.value === '' ? 'Name this door …' : `Rename ${gate.value} …`}
+        {gate.value === '' ? 'Name this door\u00a0…' : `Rename ${gate.value}\u00a0…`}
       </button>
       <button type="button" class="button" onClick={() => (chosenEventId.value = '')}>
         Change the event
