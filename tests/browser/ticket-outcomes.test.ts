@@ -1,4 +1,5 @@
 // @module-tag long
+import { galaPlan } from '@seatlog/web/testing';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, pay } from './shop-page.ts';
@@ -37,6 +38,18 @@ describe('a ticket that is not confirmed', { tags: 'chromium' }, () => {
     await page.getByText('Not charged: €190').waitFor();
     await page.getByRole('link', { name: 'My tickets' }).click();
     await page.getByText('Not booked').waitFor();
+  });
+
+  it('says that its event is cancelled before its order has ended', async () => {
+    const { page } = await buyTicket();
+    await page.route('**/halls/spring-gala', (route) =>
+      route.fulfill({
+        json: { ...galaPlan, cancelledAt: '2020-05-16T13:30:00Z' },
+        headers: { 'access-control-allow-origin': '*' },
+      }),
+    );
+    await page.reload();
+    await page.getByRole('heading', { name: 'Sorry, this event has been cancelled' }).waitFor();
   });
 
   it('W26: explains a long wait, and can be cancelled during it', async () => {

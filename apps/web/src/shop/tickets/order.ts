@@ -18,7 +18,7 @@ export class Order {
   readonly cancellation: Signal<'sending' | 'accepted' | null> = signal(null);
   /** Why the order was not cancelled. */
   readonly refusal: Signal<Problem | null> = signal(null);
-  /** Increases when the event has been renamed or moved. */
+  /** Increases when the event has been renamed, moved or cancelled. */
   readonly eventChanges = signal(0);
   readonly clock = new ServerClock();
   readonly #url: string;
@@ -73,7 +73,7 @@ export class Order {
   #show(current: ReservationStatus): void {
     if (current.tickets) {
       const { eventName, when, where } = current.tickets;
-      const event = JSON.stringify([eventName, when, where]);
+      const event = JSON.stringify([eventName, when, where, areVoid(current.tickets)]);
       if (this.#events.some((earlier) => earlier !== event)) this.eventChanges.value += 1;
       this.#events = [...this.#events.slice(-1), event];
     }
@@ -129,6 +129,11 @@ export function hasEnded({ status }: Pick<ReservationStatus, 'status'>): boolean
 /** The seats that an order still has. */
 export function remainingSeats({ seats }: ReservationStatus): ReservationStatus['seats'] {
   return seats.filter((seat) => !hasEnded(seat));
+}
+
+/** The tickets of a cancelled event end at once, and their order only when its refund begins. */
+export function areVoid(codes: OrderTickets | null): boolean {
+  return codes !== null && codes.tickets.length > 0 && codes.tickets.every(({ state }) => state === 'cancelled');
 }
 
 export function lacksTickets({ status, tickets }: ReservationStatus): boolean {

@@ -12,7 +12,7 @@ import { focusHeading, useTitle } from '../../page/use-title.ts';
 import { onWake } from '../../page/wake.ts';
 import { Icon } from '../../theme/icon.tsx';
 import { GiveBack } from './give-back.tsx';
-import { lacksTickets, Order } from './order.ts';
+import { areVoid, lacksTickets, Order } from './order.ts';
 import { OrderHistory } from './order-history.tsx';
 import { Refunds } from './refunds.tsx';
 import { TicketCard } from './ticket-card.tsx';
@@ -104,7 +104,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
 
   return (
     <>
-      <Heading status={current} event={event} />
+      <Heading status={withCancelledEvent(current, codes, event)} event={event} />
       <MoveNote order={codes} />
       {event !== null && (
         <TicketCard
@@ -193,6 +193,17 @@ function Heading({ status: current, event }: Pick<TicketViewProps, 'status' | 'e
   );
 }
 
+/** The status for the heading, which must not call an order confirmed whose tickets have ended. */
+function withCancelledEvent(
+  current: ReservationStatus,
+  codes: OrderTickets | null,
+  event: TicketEvent['event'],
+): ReservationStatus {
+  if (current.status !== 'CONFIRMED') return current;
+  if (event?.cancelledAt !== undefined) return { ...current, status: 'CANCELLED', reason: 'EVENT_CANCELLED' };
+  return areVoid(codes) ? { ...current, status: 'CANCELLED' } : current;
+}
+
 /** An order may have ended for another reason before its event was cancelled. */
 function isEventCancelled({ reason }: ReservationStatus, event: TicketEvent['event']): boolean {
   return reason === 'EVENT_CANCELLED' || event?.cancelledAt !== undefined;
@@ -205,7 +216,7 @@ function hasJourney({ status, issuedAs }: ReservationStatus): boolean {
 
 /** A buyer without an address gets no mail about a move. */
 function MoveNote({ order }: { readonly order: OrderTickets | null }) {
-  if (order?.movedFrom === undefined) return null;
+  if (order?.movedFrom === undefined || areVoid(order)) return null;
   const { title, note } = texts.moved(order.movedFrom, order);
   return (
     <p class={`message alarm ${styles['moved']}`} role="alert">
