@@ -1,4 +1,7 @@
 // @module-tag long
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { folderOfTest } from '@seatlog/local-stack/testing';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 import { planLoadLine as parse } from '../testing/plan-load-line.ts';
@@ -160,4 +163,21 @@ it('the dates of a rehearsal are a number, a list to compare, or the events of a
     [1, 10],
     [2],
   ]);
+});
+
+it('the command line overrides a study, and a refusal leaves no JUnit file of an earlier run', async () => {
+  const folder = folderOfTest();
+  const [study, junit] = [join(folder, 'sale.yaml'), join(folder, 'load.xml')];
+  writeFileSync(study, 'rate: 5\nseed: 1\njunit: load.xml\nworkers: many\n');
+  writeFileSync(junit, 'passed');
+  expect(await runSeatlog(['load', study, '--workers', '1,2', '--crowd', '--dry-run'])).toMatchObject({
+    code: 0,
+    stdout: 'rate: 5\nseed: 1\nworkers: 1,2\ncrowd: true\n',
+  });
+  expect(existsSync(junit)).toBe(true);
+  expect(await runSeatlog(['load', study])).toMatchObject({ code: 2, stderr: expect.stringContaining('line 4: ') });
+  expect(existsSync(junit)).toBe(false);
+  writeFileSync(junit, 'passed');
+  expect((await runSeatlog(['load', '--no-such-option', '--junit', junit])).code).toBe(2);
+  expect(existsSync(junit)).toBe(false);
 });

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import {
   BUYER_OPTIONS,
@@ -10,6 +11,7 @@ import {
 import { decimal, typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
+import { clearJunitFile } from './load-checks.ts';
 
 const NOTES = `
 A study is a YAML file with these options, without their dashes. Under "questions", each question has options of its
@@ -42,6 +44,13 @@ export function addLoadCommand(program: CommandUnknownOpts, context: Context, fa
     .description('load-test a running shop or a temporary one, and check the sale')
     .argument('[study]', 'a YAML file, or a name from seatlog load list')
     .enablePositionalOptions()
+    .exitOverride((error) => {
+      // Commander refuses an unknown option before the action can clear this file.
+      const junit = entries.findLast(({ name }) => name === 'junit')?.value;
+      if (error.exitCode !== 0 && typeof junit === 'string')
+        clearJunitFile(resolve(process.env['INIT_CWD'] ?? '.', junit));
+      throw error;
+    })
     .addHelpText('after', faultHelp + NOTES)
     .action(async (study) => {
       context.failureCode = 2;
