@@ -14,7 +14,6 @@ import {
   formatOutcome,
   formatRange,
   formatValue,
-  unitOfWork,
 } from './labels.ts';
 import { type Content, html, type Markup, scrollable, section } from './markup.ts';
 import { checkedAttempts, outcomeText, shownVerdicts, whyMissing } from './tables.ts';
@@ -37,15 +36,14 @@ function rowHeading({ plan }: RunSummary, cell: Cell): Markup {
 export function verdictGrid(summary: RunSummary): Content {
   const names = shownVerdicts(summary.cells);
   if (names.length === 0) return null;
-  const unit = unitOfWork(summary.plan);
   const row = (cell: Cell) => html`<tr>${rowHeading(summary, cell)}
     <td class="optional quiet">${formatNumber(cell.verdict.lost?.examined ?? 0)}${names.map((name) => outcomeField(cell, name))}`;
   const table = html`<table class="verdicts">
-    <thead><tr><th>settings<th class="optional">${unit}s${names.map((name) => html`<th>${name}`)}
+    <thead><tr><th>settings<th class="optional">records${names.map((name) => html`<th>${name}`)}
     ${groupedByFault(summary, names.length + 2, (group) => group.map(row))}</table>`;
   const undecided = names.includes('undecided') ? ' Undecided ones got no definite response.' : '';
-  const guide = `Totals of all attempts. A lost ${unit} was reported as written, but is missing afterwards.${undecided}`;
-  return section({ title: `What happened to the ${unit}s`, guide }, scrollable('Verdicts', table));
+  const guide = `Totals of all attempts. A lost record was reported as written, but is missing afterwards.${undecided}`;
+  return section({ title: `What happened to the records`, guide }, scrollable('Verdicts', table));
 }
 
 function outcomeField(cell: Cell, name: VerdictName): Markup {

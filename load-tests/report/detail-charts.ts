@@ -5,11 +5,10 @@ import { hasLatency, type Quantile, quantileOf } from '../engine/statistics/atte
 import type { Cell } from '../engine/statistics/cell.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import type { Advice, AdviceChart } from './advice/advice.ts';
 import { typicalAttempt } from './data-reports.ts';
-import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, optional, unitOfWork } from './labels.ts';
-import { type Content, foldedTable, html, type Markup, section, tableSection } from './markup.ts';
-import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point, symbol } from './plot.ts';
+import { cellLabel, faultLabel, formatNumber, formatPercent, formatValue, optional } from './labels.ts';
+import { type Content, foldedTable, html, type Markup, section } from './markup.ts';
+import { colour, formatTick, legend, lines, MAX_SERIES, panels, plot, type Point } from './plot.ts';
 import { isTooNoisy } from './sentences.ts';
 import { cpuByProcess } from './tables.ts';
 
@@ -239,7 +238,7 @@ export function cpuTimes(summary: RunSummary): Content {
     );
     return html`<p class="bar-label"><span>${label}</span><b>${formatNumber(sum(parts))} ms</b></p><div class="bar" aria-hidden="true">${segments}</div>`;
   });
-  const guide = `CPU time per 1,000 acknowledged ${unitOfWork(plan)}s, in the order of the legend. It depends less on the number of cores than a rate does.`;
+  const guide = `CPU time per 1,000 acknowledged records, in the order of the legend. It depends less on the number of cores than a rate does.`;
   return section(
     { title: 'CPU time by process', guide, isWorthless: isTooNoisy(summary) },
     legend(names),
@@ -325,31 +324,5 @@ export function machineNoise({ attempts }: RunSummary): Content {
       names,
     ),
     foldedTable('Table of the noise', [['attempt', ...names], ...rows]),
-  );
-}
-
-export function adviceSections({ charts, table }: Advice): Content {
-  const guide = 'Where the simulated waiting is long, it decides. Where it is short, the figures show this machine.';
-  return [charts.map(chartSection), tableSection('Measured and expected', guide, table)];
-}
-
-function chartSection({ title, guide, xLabel, yLabel, series: all }: AdviceChart): Content {
-  const series = all.slice(0, MAX_SERIES);
-  const domain = [...new Set(series.flatMap(({ measured }) => measured.map(([x]) => Number(x))))].sort((a, b) => a - b);
-  const marks = series.flatMap(({ measured, theory }, index) => {
-    // Side by side, because equal results are the point of these charts.
-    const dx = 7 * (index - (series.length - 1) / 2);
-    const sorted = theory.toSorted(([a], [b]) => Number(a) - Number(b));
-    return [
-      Plot.line(sorted, { stroke: colour(index), strokeWidth: 1.25, strokeDasharray: '4 3', dx }),
-      Plot.dot(measured, { fill: colour(index), symbol: symbol(index), r: 4, dx }),
-    ];
-  });
-  const names = series.map(({ name }) => name);
-  const x = { type: 'point', domain, label: xLabel, tickFormat: String } as const;
-  return section(
-    { title, guide },
-    legend(names),
-    plot(title, { height: 250, x, y: { zero: true, label: yLabel }, marks }, names),
   );
 }

@@ -1,11 +1,8 @@
 /** The report of a run of the lab as a page. */
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
-import { largestStages } from '../engine/statistics/hints.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
-import { adviceOf } from './advice/advice.ts';
 import {
-  adviceSections,
   capacitySteps,
   cpuTimes,
   latencyByQuantile,
@@ -37,7 +34,6 @@ import {
   problems,
   runNotes,
 } from './sentences.ts';
-import { stageTable } from './stage-charts.ts';
 import { figureRows } from './tables.ts';
 
 const MAX_LISTED_ATTEMPTS = 50;
@@ -77,25 +73,15 @@ export function htmlReport(summary: RunSummary): Markup {
   const charted = mainFigures.filter(
     (name) => !['cpuMsPerThousand', 'offeredPerSecond'].includes(name) || plan.figures.includes(name),
   );
-  const advice = adviceOf(summary);
-  const { stages } = attempts.at(-1) ?? {};
-  const intervals = cells.length > 1 && advice === null ? charted.map((name) => intervalChart(summary, name)) : [];
+  const intervals = cells.length > 1 ? charted.map((name) => intervalChart(summary, name)) : [];
   const subtitle = `${plan.run} · ${plural(cells.length, 'cell')} · ${plural(attempts.length, 'attempt')}`;
   return page(plan.question ?? plan.run, subtitle, introduction, [
-    advice && adviceSections(advice),
     verdictGrid(summary),
     readingHelp(summary),
-    cells.length === 1 && [
-      stages &&
-        section(
-          { title: 'Where the time went', guide: largestStages(stages).join(' '), isWide: true },
-          htmlTable('Where the time went', stageTable(stages)),
-        ),
-      allFigures(summary),
-    ],
+    cells.length === 1 && allFigures(summary),
     timelines(summary),
     intervals,
-    advice === null && heatMap(summary),
+    heatMap(summary),
     [latencyByQuantile, capacitySteps, cpuTimes, partitionShares, machineNoise].map((chart) => chart(summary)),
     machineAndSettings(summary),
     setAside(summary),

@@ -32,9 +32,6 @@ const figureLabels: Readonly<Record<string, string>> = {
   acceptedAfterLeaving: 'orders accepted after their buyers had left',
   soldOutShare: 'share of buyers who found no free seat',
   confirmedPerSecond: 'confirmed rate',
-  theoryPerSecond: 'confirmed rate in theory',
-  oneWorkerPerSecond: 'rate of one worker in theory',
-  beforeFaultP50Ms: 'p50 latency before the fault',
   confirmMinMs: 'shortest time to the ticket',
   confirmP50Ms: 'p50 to the ticket',
   confirmP95Ms: 'p95 to the ticket',
@@ -61,21 +58,16 @@ const figureLabels: Readonly<Record<string, string>> = {
   fromSendMaxMs: 'max from send',
   toConsumerP50Ms: 'p50 to the consumer',
   toConsumerP99Ms: 'p99 to the consumer',
-  toRowP50Ms: 'p50 from 202 to row',
-  toRowP99Ms: 'p99 from 202 to row',
   cpuMsPerThousand: 'CPU time per 1,000',
   brokerCpuMsPerSecond: 'broker CPU time per second',
   leaderlessMs: 'time without a leader',
   unavailableMs: 'time without an acknowledgement',
   wholeMs: 'time until repaired',
-  refusalP99Ms: 'p99 of refusals',
-  seenByBuyerP50Ms: 'p50 from 202 until the buyer sees it',
   placeP50Ms: 'p50 until a place',
   placeP99Ms: 'p99 until a place',
   waitP99Ms: 'p99 of the wait in the queue',
   queuedOrderP99Ms: 'p99 of an order behind the queue',
   takeoverMs: 'time until the successor has caught up',
-  lastRowMs: 'time to the last row',
   isrShrinkMs: 'time until the ISR shrinks',
   coordinatorReadyMs: 'time until the coordinator responds',
   cpuMicrosPerMebibyte: 'broker CPU time per MiB',
@@ -153,10 +145,6 @@ export function simulatedIn({ plan, attempts }: Pick<Run, 'plan' | 'attempts'>):
 
 export const simulationNotes = (...runs: readonly Run[]): string[] =>
   runs.flatMap((run) => (simulatedIn(run) === null ? [] : `Simulated in ${run.plan.run}: ${simulatedIn(run)}.`));
-
-export function unitOfWork({ level }: Plan): 'order' | 'record' {
-  return level === 'ticketing' ? 'order' : 'record';
-}
 
 /** Returns the settings that vary, as in `acks=1 partitions=6`. */
 export function cellLabel(

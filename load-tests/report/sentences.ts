@@ -8,7 +8,6 @@ import { cellsWithoutEffect } from '../engine/statistics/load-figures.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import type { VerdictName } from '../engine/verdict.ts';
-import { adviceOf } from './advice/advice.ts';
 import {
   capitalize,
   cellLabel,
@@ -19,7 +18,6 @@ import {
   listOf,
   plural,
   simulatedIn,
-  unitOfWork,
 } from './labels.ts';
 
 export interface Headline {
@@ -29,7 +27,7 @@ export interface Headline {
   readonly detail: string;
 }
 
-const DAMAGES = ['lost', 'duplicated', 'reordered', 'oversold'] as const;
+const DAMAGES = ['lost', 'duplicated', 'reordered'] as const;
 const MAX_LISTED = 10;
 
 const foundIn = (cells: readonly Cell[], name: VerdictName): number =>
@@ -47,13 +45,6 @@ export function headline(summary: RunSummary): Headline {
 function plainHeadline(summary: RunSummary): Headline {
   const { question, asks, figures } = summary.plan;
   const verdict = verdictHeadline(summary);
-  const advice = ['clean', 'damage'].includes(verdict.type) ? adviceOf(summary) : null;
-  if (advice !== null)
-    return {
-      type: verdict.type,
-      text: advice.recommendation,
-      detail: verdict.type === 'clean' ? `${advice.reasons} ${verdict.text}` : advice.reasons,
-    };
   const asksForFigure = question !== null && verdict.type === 'clean' && (asks === 'speed' || figures.length > 0);
   const text = asksForFigure ? answer(summary) : null;
   return text === null ? verdict : { type: 'clean', text, detail: `${verdict.text} ${verdict.detail}` };
@@ -62,7 +53,7 @@ function plainHeadline(summary: RunSummary): Headline {
 /** Returns the answer if the headline is not already it. */
 export function furtherAnswer(summary: RunSummary): string | null {
   const text = answer(summary);
-  return adviceOf(summary) !== null || text === headline(summary).text ? null : text;
+  return text === headline(summary).text ? null : text;
 }
 
 /** Only a comparison of speeds is marked. */
@@ -87,7 +78,7 @@ export function verdictHeadline(summary: RunSummary): Headline {
     const affected = sum(harmed.map(({ verdict }) => verdict[damage]?.attemptsWithAny ?? 0));
     const detail = [
       `These settings allow that. It happened in ${affected} of their ${plural(attemptsOf(harmed).length, 'attempt')}.`,
-      ...others.map((name) => `In addition, ${damagePhrase(summary, cells, name)}.`),
+      ...others.map((name) => `In addition, ${damagePhrase(cells, name)}.`),
     ];
     return { type: 'damage', text: damageSentences(summary, damage), detail: detail.join(' ') };
   }
@@ -106,7 +97,7 @@ export function verdictHeadline(summary: RunSummary): Headline {
   if (checked.length === 0) {
     return { type: 'clean', text: 'All checks passed.', detail: `The lab ran ${plural(attempts.length, 'attempt')}.` };
   }
-  const examined = plural(sum(cells.map(({ verdict }) => verdict.lost?.examined ?? 0)), unitOfWork(plan));
+  const examined = plural(sum(cells.map(({ verdict }) => verdict.lost?.examined ?? 0)), 'record');
   const detail = `The lab checked ${examined} in ${plural(attempts.length, 'attempt')}.`;
   return { type: 'clean', text: `Nothing was ${listOf(checked, 'or')}.`, detail };
 }
@@ -124,7 +115,7 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
   const damage = DAMAGES.find((name) => foundIn(unexpected(name), name) > 0);
   if (damage !== undefined) {
     const affected = unexpected(damage).filter((cell) => foundIn([cell], damage) > 0);
-    const text = `${damagePhrase(summary, affected, damage)}, which must not happen.`;
+    const text = `${damagePhrase(affected, damage)}, which must not happen.`;
     return { type: 'unexpected', text, detail: `It should be impossible with ${where(affected)}.` };
   }
   const failed = attempts.filter(({ violations }) => violations.length > 0);
@@ -134,16 +125,13 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
   }
   const missing = DAMAGES.find((name) => unexpected(name).length > 0);
   if (missing === undefined) return null;
-  const detail = `${capitalize(missing)} ${unitOfWork(plan)}s were expected with ${where(unexpected(missing))}, but there were none.`;
+  const detail = `${capitalize(missing)} records were expected with ${where(unexpected(missing))}, but there were none.`;
   return { type: 'unexpected', text: 'A fault did not have the expected effect.', detail };
 }
 
-function damagePhrase({ plan }: RunSummary, cells: readonly Cell[], name: VerdictName): string {
+function damagePhrase(cells: readonly Cell[], name: VerdictName): string {
   const count = foundIn(cells, name);
   const verb = count === 1 ? 'was' : 'were';
-  if (name === 'oversold') return `${plural(count, 'seat')} ${verb} sold twice`;
-  if (plan.level === 'ticketing')
-    return `${plural(count, name === 'lost' ? 'accepted order' : 'event')} ${verb} ${name}`;
   const wasAcknowledged =
     name === 'lost' &&
     foundIn(
@@ -156,7 +144,7 @@ function damagePhrase({ plan }: RunSummary, cells: readonly Cell[], name: Verdic
 /** Names the setting that separates the cells with damage from those without, if there is one. */
 function damageSentences(summary: RunSummary, damage: VerdictName): string {
   const { plan, cells } = summary;
-  const phrase = damagePhrase(summary, cells, damage);
+  const phrase = damagePhrase(cells, damage);
   const splits = plan.dimensions.flatMap(({ name }) => {
     const groups = [...Map.groupBy(cells, ({ settings }) => String(settings[name]))];
     const harmed = groups.filter(([, group]) => foundIn(group, damage) > 0);

@@ -7,15 +7,7 @@ import { median } from '../engine/statistics/median.ts';
 import { sum } from '../engine/statistics/sum.ts';
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { type VerdictName, verdictNames } from '../engine/verdict.ts';
-import {
-  figureLabel,
-  formatComparison,
-  formatFigure,
-  formatNumber,
-  formatOutcome,
-  formatPercent,
-  unitOfWork,
-} from './labels.ts';
+import { figureLabel, formatComparison, formatFigure, formatNumber, formatOutcome, formatPercent } from './labels.ts';
 
 export type Table = readonly (readonly string[])[];
 
@@ -46,7 +38,7 @@ function tableOfCells({ plan, cells }: RunSummary, header: readonly string[], ro
 
 export function verdictTable(summary: RunSummary, names = shownVerdicts(summary.cells)): Table {
   if (names.length === 0) return [];
-  return tableOfCells(summary, [`${unitOfWork(summary.plan)}s`, ...names], (cell) => [
+  return tableOfCells(summary, ['records', ...names], (cell) => [
     formatNumber(cell.verdict.lost?.examined ?? 0),
     ...names.map((name) => outcomeText(cell, name)),
   ]);

@@ -1,9 +1,7 @@
 import { terminalLines } from '@seatlog/runtime';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
-import { adviceOf } from './advice/advice.ts';
 import { plural, simulatedIn } from './labels.ts';
-import { loadResultOf } from './load/result.ts';
-import { type TerminalLayout, terminalLoadReport } from './load/text.ts';
+import type { TerminalLayout } from './load/text.ts';
 import {
   caveats,
   describeMachine,
@@ -15,7 +13,6 @@ import {
   runNotes,
   verdictHeadline,
 } from './sentences.ts';
-import { stageTable } from './stage-charts.ts';
 import {
   alignedText,
   bullets,
@@ -33,27 +30,19 @@ import {
 
 const symbols: Readonly<Record<Headline['type'], string>> = { clean: '✓', damage: '✗', unexpected: '✗', unknown: '?' };
 
-function headlineText({ text, detail }: Headline, symbol: string): string {
-  return `${symbol} ${text}\n  ${detail}`.trimEnd();
-}
-
 export function terminalReport(summary: RunSummary, layout: TerminalLayout = {}): string {
-  if (summary.plan.load !== undefined) return terminalLoadReport(loadResultOf(summary), layout);
   const { footer = '', isResultLast = false } = layout;
-  const first = headline(summary);
-  const advice = adviceOf(summary);
+  const { type, text, detail } = headline(summary);
   const arranged = (result: string, ...parts: readonly (string | null)[]): string =>
     terminalLines(isResultLast ? paragraphs(...parts, footer, result) : paragraphs(result, ...parts, footer));
   const isMatrix = summary.cells.length > 1;
-  const { stages } = summary.attempts.at(-1) ?? {};
   return arranged(
-    headlineText(first, first.text === advice?.recommendation ? '→' : symbols[first.type]),
+    `${symbols[type]} ${text}\n  ${detail}`.trimEnd(),
     alignedText(verdictTable(summary)),
     isMatrix ? furtherAnswer(summary) : null,
-    ...(isMatrix
-      ? [advice?.table ?? figureTable(summary)]
-      : [figureRows(summary, { isBrief: true }), stageTable(stages), cpuTable(summary)]
-    ).map(alignedText),
+    ...(isMatrix ? [figureTable(summary)] : [figureRows(summary, { isBrief: true }), cpuTable(summary)]).map(
+      alignedText,
+    ),
     bullets([...problems(summary), ...missedThresholds(summary), ...runNotes(summary)]),
   );
 }
@@ -61,7 +50,7 @@ export function terminalReport(summary: RunSummary, layout: TerminalLayout = {})
 export function markdownReport(summary: RunSummary): string {
   const { plan, attempts } = summary;
   const { type, text, detail } = headline(summary);
-  const figures = markdownTable(adviceOf(summary)?.table ?? figureTable(summary));
+  const figures = markdownTable(figureTable(summary));
   const report = paragraphs(
     `# ${markdownText(plan.question ?? plan.run)}`,
     markdownCode(plan.command),
@@ -85,12 +74,11 @@ export function markdownReport(summary: RunSummary): string {
  */
 export function markdownFigures(summary: RunSummary): string {
   const { command, fingerprint } = summary.plan;
-  const advice = adviceOf(summary);
   const { text, detail } = simulatedIn(summary) === null ? verdictHeadline(summary) : headline(summary);
   return paragraphs(
     markdownCode(command.replace(/^npx /, '')),
     `**${markdownText(text)}** ${markdownText(detail)}`,
-    markdownTable(advice?.table ?? damageAndFigureTable(summary)),
+    markdownTable(damageAndFigureTable(summary)),
     markdownBullets([
       ...problems(summary),
       gradeSentences(summary, { isBrief: true }),

@@ -47,8 +47,9 @@ it('has no sources, and needs only native packages, in the versions that the wor
   expect(used).toEqual(expect.arrayContaining(Object.entries({ ...dependencies, ...optionalDependencies })));
 });
 
-it('has the experiments of the lab', async () => {
+it('has the experiments of the lab, and the studies', async () => {
   expect((await seatlog('lab', 'list')).stdout).toContain('acks-price');
+  expect((await seatlog('load', 'on-sale', '--dry-run')).stdout).toContain('failover:');
 });
 
 it('writes an event file with its schema', async () => {

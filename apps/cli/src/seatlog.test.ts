@@ -135,7 +135,7 @@ it('doctor finds a cluster that is too small for consumer groups', async () => {
 
 it.each(['', 'load ', 'lab run '])('`%s--help` fits a screen, and names only what --help-all has', async (command) => {
   const [short, all] = [await runSeatlog(`${command}--help`), await runSeatlog(`${command}--help-all`)];
-  expect(short.stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+  expect(short.stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(command === '' ? 30 : 24);
   const terms = short.stdout.match(/^ {2}(?!seatlog)[\w-]+ /gm)!;
   expect(terms.filter((term) => !all.stdout.includes(`\n${term}`))).toEqual([]);
   expect([short.code, all.code, terms.length > 5]).toEqual([0, 0, true]);

@@ -6,7 +6,7 @@ import type { Level } from '../runner/subject.ts';
 import { type Matrix, MAX_ROUNDS } from './matrix.ts';
 import type { Dimension, Plan, PlannedAttempt, PlannedCell } from './plan.ts';
 import { defaultSettings, type Settings, type SettingValue } from './settings.ts';
-import { waitingFigures } from './simulated-waiting.ts';
+import { waitingFiguresOf } from './simulated-waiting.ts';
 
 const MAX_CELLS = 2000;
 const START_SECONDS = 5;
@@ -23,7 +23,7 @@ export function createPlan(matrix: Matrix, level: Level, external: ExternalServi
   const baseline = toCell(level.normalize(requested.baseline, external));
 
   const isScript = ['drill', 'replay', 'derived'].includes(matrix.level);
-  const ofWaiting = waitingFigures(matrix.level, effective);
+  const ofWaiting = waitingFiguresOf({ cells });
   // Theory is the reference for simulated waiting, so a single round needs no measure of the noise.
   const hasTwin = !isScript && (matrix.repeats > 1 || (cells.length > 1 && ofWaiting.length === 0));
   const ignoresNoise = isScript || ofWaiting.length > 0 || effective.some(({ fault }) => fault !== 'none');

@@ -1,25 +1,18 @@
 /** Settings that add waiting instead of work. A busy processor hardly changes the figures that this waiting dominates. */
 import { type Plan, settingsOfCells } from './plan.ts';
-import type { LevelName, Settings } from './settings.ts';
+import type { Settings } from './settings.ts';
 
 /** Shorter waits disappear in the noise of a busy machine. */
 const MIN_DOMINANT_MS = 5;
 
-const OF_WORK = ['confirmedPerSecond', 'theoryPerSecond', 'confirmP50Ms', 'maxBacklog'];
-
 type Waiting = Pick<Settings, 'work-per-seat' | 'replica-distance'>;
 
-/** Returns the figures that simulated waiting dominates, the most important one first. */
-export function waitingFigures(level: LevelName, cells: readonly Settings[]): readonly string[] {
-  const has = (name: keyof Waiting): boolean => cells.some((settings) => settings[name] >= MIN_DOMINANT_MS);
-  const hasFault = level === 'ticketing' && cells.some(({ fault }) => fault !== 'none');
-  return [
-    ...(has('work-per-seat') ? OF_WORK : []),
-    ...(has('replica-distance') ? (hasFault ? ['beforeFaultP50Ms'] : ['p50Ms', 'p95Ms', 'p99Ms']) : []),
-  ];
-}
+export const hasWaiting = (cells: readonly Waiting[]): boolean =>
+  cells.some((settings) => Math.max(settings['work-per-seat'], settings['replica-distance']) >= MIN_DOMINANT_MS);
 
-export const waitingFiguresOf = (plan: Plan): readonly string[] => waitingFigures(plan.level, settingsOfCells(plan));
+/** Returns the figures of the lab that simulated waiting dominates, the most important one first. */
+export const waitingFiguresOf = (plan: Pick<Plan, 'cells'>): readonly string[] =>
+  hasWaiting(settingsOfCells(plan)) ? ['p50Ms', 'p95Ms', 'p99Ms'] : [];
 
 /** Returns a phrase such as "50 ms of work per seat", or null if nothing is simulated. */
 export function simulatedText(cells: readonly Waiting[]): string | null {

@@ -26,7 +26,6 @@ export type LabEventBody =
   | ({
       readonly type: 'attempt-ended';
       readonly ratePerSecond: number;
-      readonly confirmedPerSecond?: number | undefined;
       readonly p99Ms: number | null;
     } & Pick<Attempt, 'number' | 'round' | 'cell' | 'twin' | 'status' | 'why' | 'verdict' | 'violations'>)
   /** The reports are up to date when this event or `ended` is written. */

@@ -226,7 +226,6 @@ class Runner {
       violations,
       ...(why === undefined ? {} : { why }),
       ratePerSecond: seconds === 0 ? 0 : ackedPerSecond(attempt),
-      confirmedPerSecond: attempt.figures['confirmedPerSecond'],
       p99Ms: attempt.latencyMs.fromSchedule?.p99 ?? null,
     });
   }

@@ -37,8 +37,6 @@ const readers: Readonly<Record<string, (attempt: Attempt) => number | null | und
   fromSendMaxMs: ({ latencyMs }) => quantileOf(latencyMs.fromSend, 'max'),
   toConsumerP50Ms: ({ latencyMs }) => quantileOf(latencyMs.toConsumer, 'p50'),
   toConsumerP99Ms: ({ latencyMs }) => quantileOf(latencyMs.toConsumer, 'p99'),
-  toRowP50Ms: ({ latencyMs }) => quantileOf(latencyMs.toRow, 'p50'),
-  toRowP99Ms: ({ latencyMs }) => quantileOf(latencyMs.toRow, 'p99'),
   maxLag: ({ series }) => Math.max(...series.flatMap(({ lag }) => lag ?? [])),
   cpuMsPerThousand: ({ cpuMsPerThousand }) => sum(Object.values(cpuMsPerThousand)) || null,
   leaderlessMs: ({ fault }) => fault?.leaderlessMs,

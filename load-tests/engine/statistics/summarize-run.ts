@@ -84,7 +84,6 @@ function defaultFigures(attempts: readonly Attempt[]): readonly string[] {
     'ratePerSecond',
     'confirmedPerSecond',
     'capacityPerSecond',
-    'toRowP50Ms',
     'cpuMsPerThousand',
     'leaderlessMs',
   ];
@@ -172,14 +171,7 @@ function combineOutcomes(outcomes: readonly Outcome[]): CellOutcome {
 }
 
 /** Their thresholds are lower limits. All others are upper limits. */
-const LOWER_LIMITS = new Set([
-  'ratePerSecond',
-  'confirmedPerSecond',
-  'offeredPerSecond',
-  'capacityPerSecond',
-  'acked',
-  'seatsSold',
-]);
+const LOWER_LIMITS = new Set(['ratePerSecond', 'offeredPerSecond', 'capacityPerSecond', 'acked']);
 
 /** Returns a sentence for each cell and threshold that it missed. A figure that was not measured misses its threshold. */
 export function missedThresholds({ plan, cells }: RunSummary): string[] {

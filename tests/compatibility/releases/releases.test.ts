@@ -10,7 +10,7 @@ import { DatabaseSync } from 'node:sqlite';
 import type { EventOutcome } from '@seatlog/booking-database';
 import { readDemoEvents, readEventFile } from '@seatlog/event-files';
 import { createClient } from '@seatlog/kafka-client';
-import { RunFolder, summarizeRun, terminalReport } from '@seatlog/load-tests';
+import { loadResultOf, RunFolder, summarizeRun, terminalLoadReport, terminalReport } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { migrate, putEventsOnSale } from '@seatlog/provisioning';
 import { type Stack, startTicketing } from '@seatlog/ticketing-stack';
@@ -258,7 +258,7 @@ function testRelease(release: string): void {
       readJson(run.path, 'attempts', readdirSync(join(run.path, 'attempts'))[0] ?? ''),
     ]);
     expect(run.state()).toBe('finished');
-    expect(terminalReport(summarizeRun(run.read()))).not.toMatch(/NaN|undefined/);
+    expect(terminalLoadReport(loadResultOf(run.read()))).not.toMatch(/NaN|undefined/);
   });
 
   it('has an event file that changes nothing when it is applied again', () => {

@@ -116,7 +116,7 @@ export function secondText({
 }
 
 function attemptText(
-  { cell, twin, status, why, verdict, violations, ratePerSecond, confirmedPerSecond, p99Ms }: EventOf<'attempt-ended'>,
+  { cell, twin, status, why, verdict, violations, ratePerSecond, p99Ms }: EventOf<'attempt-ended'>,
   isSimulated: boolean,
 ): string {
   const outcomes = Object.entries(verdict)
@@ -131,7 +131,6 @@ function attemptText(
     cellText(cell) + (twin ? ' (twin)' : ''),
     ...outcomes,
     showsSpeed && `${formatNumber(ratePerSecond)}/s`,
-    isSimulated && confirmedPerSecond !== undefined && `confirmed ${formatNumber(confirmedPerSecond)}/s`,
     showsSpeed && p99Ms !== null && `p99 ${formatNumber(p99Ms)} ms`,
     violations.length > 0 && `✗ ${violations[0]}`,
     // Noise does not distort simulated waiting.

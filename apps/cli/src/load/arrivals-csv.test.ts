@@ -40,3 +40,8 @@ it.each([
 ])('L4 refuses %j', (text, message) => {
   expect(() => parse(text)).toThrow(message);
 });
+
+it('refuses too many rows or cells before it splits them', () => {
+  expect(() => parse(`time\n${'1\n'.repeat(400_000)}`)).toThrow('more rows than the limit');
+  expect(() => parse(`time\n1${','.repeat(5_000_001)}`)).toThrow('more cells than the limit');
+});

@@ -5,7 +5,7 @@ import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../../engine/plan/settings.ts';
-import { waitingFigures } from '../../../engine/plan/simulated-waiting.ts';
+import { hasWaiting } from '../../../engine/plan/simulated-waiting.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
@@ -205,7 +205,7 @@ const MAX_ORDERS = 50_000;
  */
 export function sharesShop(cells: readonly Settings[]): boolean {
   const [first] = cells;
-  if (first === undefined || cells.length < 2 || waitingFigures('ticketing', cells).length === 0) return false;
+  if (first === undefined || cells.length < 2 || !hasWaiting(cells)) return false;
   const isAlike = (settings: Settings): boolean =>
     Object.keys({ ...first, ...settings }).every(
       (name) => SWITCHABLE.has(name) || settings[name as keyof Settings] === first[name as keyof Settings],

@@ -1,0 +1,98 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { folderOfTest } from '@seatlog/local-stack/testing';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Settings } from '../engine/plan/settings.ts';
+import { emptyMeasurement, type Measurement } from '../engine/run-folder/attempt.ts';
+import { findRun, RunFolder } from '../engine/run-folder/run-folder.ts';
+import { activeRun } from '../engine/runner/machine-lock.ts';
+import type { Trial } from '../engine/runner/subject.ts';
+import { outcome, withLatency } from '../engine/testing/synthetic-run.ts';
+import { runLab } from '../lab.ts';
+import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
+import { studyJunit, terminalStudyReport } from '../report/load/study-formats.ts';
+import { compareStudies } from '../report/load/study-gate.ts';
+import { studyResultOf } from '../report/load/study-result.ts';
+import { renderReport, reportFormats } from '../report/render-report.ts';
+import { planStudy } from './plan-study.ts';
+import { parseStudy } from './study-file.ts';
+
+afterEach(() => vi.unstubAllEnvs());
+
+const STUDY = `rate: 5
+threshold: p99Ms<100
+questions:
+  size: { question: How many workers?, workers: [1, 2] }
+  single: { workers: 2 }
+`;
+
+/** Runs a study in which a response takes `msOf` its settings. */
+async function run(text: string, msOf: (settings: Settings) => number, signal = new AbortController().signal) {
+  const root = folderOfTest();
+  vi.stubEnv('TMPDIR', root);
+  const { plan, questions } = planStudy(parseStudy(text, 'sale.yaml'), { overrides: [], command: 'seatlog load' });
+  const folder = RunFolder.create(plan, root, questions);
+  const measurementOf = (settings: Settings): Measurement => ({
+    ...emptyMeasurement,
+    ...withLatency(msOf(settings)),
+    seconds: 10,
+    counts: { ...emptyMeasurement.counts, offered: 50, acked: 50 },
+    verdict: { lost: outcome(0), oversold: outcome(0) },
+  });
+  const prepare = (settings: Settings): Trial => ({
+    measure: async () => expect(activeRun()?.run).toBe(folder.id),
+    evaluate: async () => measurementOf(settings),
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const level = { ...ticketingLevel(), createSubject: () => ({ prepare }) };
+  const code = await runLab(folder, { signal, onEvent: () => undefined, level });
+  return { code, folder: findRun('sale', root) };
+}
+
+it('a study has one folder and one report, which includes the file that repeats it', async () => {
+  const { code, folder } = await run(STUDY, ({ workers }) => (workers === 1 ? 500 : 5));
+  const read = (file: string): string => readFileSync(join(folder.path, file), 'utf8');
+  expect([code, folder.state()]).toEqual([0, 'finished']);
+  expect(readdirSync(join(folder.path, 'questions', 'size'))).not.toContain('report.html');
+  expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(/^sale\n\n✓ How many workers\?\n {2}.*--workers 2/);
+  expect(read('report.md')).toContain(read('study.yaml'));
+  expect(read('result.csv').match(/^\w+/gm)).toEqual(['question', 'size', 'size', 'single']);
+  expect(JSON.parse(read('result.json'))).toMatchObject({ ok: true, file: expect.stringContaining('seed: ') });
+  expect(studyJunit(folder.read())).toMatch(/<testsuites tests="\d+" failures="0"/);
+});
+
+it('a question that misses a limit fails the study, and the next one is still answered', async () => {
+  const { code, folder } = await run(STUDY.replace('[1, 2]', '[1, 3]'), ({ workers }) => (workers === 2 ? 5 : 500));
+  const { exitCode, questions } = studyResultOf(folder.read());
+  expect([code, exitCode, ...questions.map(({ result }) => result?.exitCode)]).toEqual([99, 99, 99, 0]);
+});
+
+it('an interrupted study does not pass, also not as JUnit', async () => {
+  const stop = new AbortController();
+  let tests = 0;
+  const { code, folder } = await run(STUDY, () => (++tests === 2 && stop.abort(), 5), stop.signal);
+  expect([code, folder.state()]).toEqual([130, 'interrupted']);
+  expect(studyResultOf(folder.read())).toMatchObject({ exitCode: 130, questions: [{}, { result: null }] });
+  expect(studyJunit(folder.read())).toMatch(/name="sale: single" tests="1" failures="1"/);
+});
+
+it('two runs of a study are compared value by value', async () => {
+  const text = `repeats: 3\n${STUDY}`;
+  const before = (await run(text, () => 5)).folder.read();
+  const after = (await run(text, ({ workers }) => (workers === 1 ? 20 : 5))).folder.read();
+  expect(compareStudies(before, after)).toMatchObject({
+    exitCode: 99,
+    parts: [
+      { name: 'size --workers 1', comparison: { outcome: 'worse' } },
+      { name: 'size --workers 2', comparison: { outcome: 'not-worse' } },
+      { name: 'single', comparison: { outcome: 'not-worse' } },
+    ],
+  });
+});
+
+it.each(reportFormats)('a sale that `lab run` has stored opens as %s', async (format) => {
+  const stored = new RunFolder(join(import.meta.dirname, 'stored-lab-sale')).read();
+  const text = Object.values(await renderReport(stored, format)).join();
+  expect(text).toContain('guards none');
+  expect(text).not.toMatch(/NaN|undefined/);
+});
