@@ -308,9 +308,9 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       now: Date.now,
       emit: () => {},
     });
-    const { crowd, counts } = await generator.offer('measurement', 30, 2);
+    const { crowd, counts, failedBuyers } = await generator.offer('measurement', 30, 2);
+    expect(failedBuyers).toEqual([]);
     expect(crowd).toMatchObject({
-      errorPages: 0,
       queuedBuyers: counts.started,
       soldOutBuyers: counts.started - counts.acked,
     });

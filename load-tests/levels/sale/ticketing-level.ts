@@ -31,8 +31,8 @@ const figures = [
   ...['confirmedPerSecond', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs', 'maxBacklog', 'stallMs'],
   ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid', 'redeliveredEvents'],
   ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures'],
-  ...['placeP50Ms', 'placeP99Ms', 'latePlaces', 'waitP99Ms', 'queuedOrderP99Ms', 'soldOutSpreadMs'],
-  ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers', 'rejectedCheats', 'errorPages'],
+  ...['placeP50Ms', 'placeP99Ms', 'waitP99Ms'],
+  ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers'],
   ...['noResponseBuyers', 'heldBackBuyers', 'acceptedAfterLeaving'],
 ];
 

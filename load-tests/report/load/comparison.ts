@@ -10,7 +10,7 @@ import { isNever } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { formatInterval, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
-import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText } from './verdict.ts';
+import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText, wasJudged } from './verdict.ts';
 
 /** Fewer of these cost less. The values of any other setting have no order, such as those of acks. */
 const SIZES = ['workers', 'partitions', 'apis', 'brokers'] as const;
@@ -176,7 +176,7 @@ function answerOf(run: Run, { values, answer }: Comparison): string {
     return `The run was interrupted after ${run.attempts.length} of ${order.length} tests.`;
   if (outcome === 'inconclusive') return `No value passed, and the test of ${having(outcome)} is inconclusive.`;
   if (answer.length === 0) return 'No value met all limits.';
-  if (values.every(({ thresholds }) => thresholds.length === 0)) return 'The check passed.';
+  if (!values.some(wasJudged)) return 'The check passed.';
   const [names, isOne] = [listOf(answer, 'and'), answer.length === 1];
   if (dimensions.some(({ name }) => isSize(name)))
     return `${names} ${isOne ? 'is the smallest value' : 'are the smallest values'} that met all limits.`;

@@ -129,7 +129,7 @@ function buyerFacts({ buyers, figures }: TestResult): Fact[] {
   ];
 }
 
-const NEVER = '"Never" means that the percentile falls on a buyer who failed or was lost.';
+const NEVER = '"Never" means that the percentile falls on a buyer who failed, was lost or still waited.';
 
 function limitSection({ thresholds }: TestResult): Section {
   const rows = thresholds.map((one) => [

@@ -67,11 +67,16 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
   ];
 }
 
-function answerOf({ outcome, thresholds, orders }: Facts, { fault }: Attempt): string {
+/** A stored test may have only defaults that say nothing about its buyers. */
+export const wasJudged = ({ buyers, thresholds }: Pick<Facts, 'buyers' | 'thresholds'>): boolean =>
+  buyers !== null || thresholds.some(({ isDefault }) => !isDefault);
+
+function answerOf(facts: Facts, { fault }: Attempt): string {
+  const { outcome, thresholds, orders } = facts;
   const missed = thresholds.filter(({ held }) => !held).length;
   const soldTwice = orders.soldTwice ? `: ${plural(orders.soldTwice, 'seat')} sold twice` : '';
   return {
-    passed: thresholds.length > 0 ? 'All limits were met.' : 'The check passed.',
+    passed: wasJudged(facts) ? 'All limits were met.' : 'The check passed.',
     'missed-threshold': `${missed} of ${plural(thresholds.length, 'limit')} ${missed === 1 ? 'was' : 'were'} missed.`,
     'failed-check': `The check failed${soldTwice}.`,
     inconclusive: `The test is inconclusive. About its fault: ${fault?.noEffect}.`,

@@ -30,7 +30,6 @@ const ORDERS_TWICE = 7;
 const RELOADS = 11;
 const PATIENCE_MS = 300_000;
 const SEAT_MAP_INTERVAL_MS = 1000;
-const PLACE_TARGET_MS = 1000;
 
 export interface CrowdOptions extends VisitOptions {
   readonly clock: Clock;
@@ -53,15 +52,8 @@ export class Crowd {
   readonly #options: CrowdOptions;
   readonly #placeMs = LatencyHistogram.empty();
   readonly #waitMs = LatencyHistogram.empty();
-  readonly #orderMs = LatencyHistogram.empty();
-  /** The buyers who have had their turn in the queue. */
-  readonly #admitted = new WeakSet<Buyer>();
-  /** `errorPages` counts the buyers who were never served, or who got a response that the pages do not retry. */
-  readonly #counts = { latePlaces: 0, queuedBuyers: 0, soldOutBuyers: 0, rejectedCheats: 0, errorPages: 0 };
+  readonly #counts = { queuedBuyers: 0, soldOutBuyers: 0 };
   #orders = 0;
-  /** When the first buyer saw that the event is sold out, and how much later the last of those who were waiting did. */
-  #soldOutAt: number | null = null;
-  #soldOutSpreadMs = 0;
 
   constructor(options: CrowdOptions) {
     this.#options = options;
@@ -74,8 +66,6 @@ export class Crowd {
       placeP50Ms: p50,
       placeP99Ms: p99,
       waitP99Ms: this.#waitMs.percentile(99),
-      queuedOrderP99Ms: this.#orderMs.percentile(99),
-      soldOutSpreadMs: this.#soldOutSpreadMs,
     };
   }
 
@@ -84,13 +74,8 @@ export class Crowd {
     const { userId, number, scheduledAt } = request;
     const buyer = await this.#arrive(api, userId);
     const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
-    if (end === 'error') this.#counts.errorPages += 1;
-    if (end !== 'sold-out') return FAILURES[end] ?? null;
-    const now = this.#options.clock.monotonic();
-    this.#counts.soldOutBuyers += 1;
-    this.#soldOutAt ??= now;
-    if (scheduledAt < this.#soldOutAt) this.#soldOutSpreadMs = now - this.#soldOutAt;
-    return null;
+    if (end === 'sold-out') this.#counts.soldOutBuyers += 1;
+    return FAILURES[end] ?? null;
   }
 
   async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
@@ -114,9 +99,7 @@ export class Crowd {
   async #queueAndBuy(buyer: Buyer, habit: number, scheduledAt: number, request: SeatRequest): Promise<End> {
     const { clock, isPatient } = this.#options;
     let place = await takePlace(buyer);
-    const placeMs = clock.monotonic() - scheduledAt;
-    this.#placeMs.record(placeMs);
-    if (placeMs > PLACE_TARGET_MS) this.#counts.latePlaces += 1;
+    this.#placeMs.record(clock.monotonic() - scheduledAt);
     while (place?.state === 'not-needed') {
       const end = await this.#buy(buyer, request);
       if (end !== 'needs-place') return end;
@@ -130,16 +113,13 @@ export class Crowd {
     place = await waitForTurn(buyer, place);
     this.#waitMs.record(clock.monotonic() - scheduledAt);
     if (place === null) return 'error';
-    this.#admitted.add(buyer);
     const [end, hasCheated] =
       place.state === 'waiting'
         ? (['sold-out', false] as const)
         : await Promise.all([this.#buy(buyer, request), habit === ORDERS_TWICE && this.#cheat(buyer)]);
     if (habit === RELOADS) await takePlace(buyer);
     if (end !== 'needs-place') return hasCheated && end === 'sold-out' ? 'bought' : end;
-    if (!hasCheated) return 'error';
-    this.#counts.rejectedCheats += 1;
-    return 'bought';
+    return hasCheated ? 'bought' : 'error';
   }
 
   async #buy(buyer: Buyer, request: SeatRequest): Promise<End | 'needs-place'> {
@@ -160,7 +140,6 @@ export class Crowd {
   /** Returns whether the order was accepted. The audit decides whether that was correct. */
   async #cheat(buyer: Buyer): Promise<boolean> {
     const outcome = await this.#order(buyer, 1, 'good');
-    if (outcome?.type === 'refused' && outcome.code === 'PLACE_REQUIRED') this.#counts.rejectedCheats += 1;
     return outcome?.type === 'accepted';
   }
 
@@ -192,7 +171,6 @@ export class Crowd {
     const tookMs = clock.monotonic() - sentAt;
     onOrder(result, tookMs);
     if (bank.undecided) return { type: 'undecided' };
-    if (outcome.type === 'accepted' && this.#admitted.has(buyer)) this.#orderMs.record(tookMs);
     if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
     return outcome;
   }
