@@ -28,10 +28,10 @@ export class LinkRequestsService implements OnApplicationBootstrap, OnModuleDest
   );
 
   constructor(
-    private readonly contacts: ContactRepository,
+    @Inject(ContactRepository) private readonly contacts: Pick<ContactRepository, 'findCurrentOrders'>,
     private readonly mails: MailRepository,
     private readonly redis: MailRedis,
-    private readonly delivery: MailDeliveryService,
+    @Inject(MailDeliveryService) private readonly delivery: Pick<MailDeliveryService, 'wake'>,
     @Inject(CONFIGURATION) private readonly limits: MailLimits,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}

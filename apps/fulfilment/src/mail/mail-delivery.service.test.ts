@@ -55,7 +55,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
   const giveWay = { isOn: false };
   const service = new MailDeliveryService(
     mails as never,
-    { readOrders } as never,
+    { readOrders },
     { isCurrent },
     { isShared: async () => true },
     redis as never,
@@ -63,7 +63,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
     registry,
     { TOKEN_SECRET: 's', ...settings } as never,
     logger,
-    { isActive: () => giveWay.isOn } as never,
+    { isActive: () => giveWay.isOn },
   );
   const stop = async () => {
     process.exitCode = 0;
@@ -246,7 +246,9 @@ it.each([{ PUBLIC_SHOP: true }, { STRIPE_SECRET_KEY: 'sk_live_1' }])(
 it('E10: new mails that seem to meet an outage do not make the next new one wait', async () => {
   const { run, send, due, outcomes } = deliveryOf(Array.from({ length: 30 }, () => LINKS));
   for (const mail of due) mail.attempts = 1;
-  send.mockImplementation(async (_, { mailId }) => (mailId < 29 ? outcomeOfFailure(OUTAGE, 1, false) : SENT));
+  send.mockImplementation(async (_, { messageId }) =>
+    messageId !== 'm29' ? outcomeOfFailure(OUTAGE, 1, false) : SENT,
+  );
   await run(1000);
   expect(outcomes().at(-1)).toEqual(SENT);
 });
@@ -311,14 +313,7 @@ it('E20: answers all waiting requests for links, with one mail per address, minu
   const added = new Map<string, object>();
   const mails = { add: async ([mail]: [{ messageId: string }]) => added.set(mail.messageId, mail) };
   const delivery = { wake: vi.fn() };
-  const service = new LinkRequestsService(
-    contacts as never,
-    mails as never,
-    redis as never,
-    delivery as never,
-    {} as never,
-    logger,
-  );
+  const service = new LinkRequestsService(contacts, mails as never, redis as never, delivery, {} as never, logger);
   service.onApplicationBootstrap();
   await pass(500);
   const requests = [['0', '2'], ['1']].map((orderIds) => ({

@@ -75,7 +75,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
 
   constructor(
     private readonly mails: MailRepository,
-    private readonly tickets: TicketRepository,
+    @Inject(TicketRepository) private readonly tickets: Pick<TicketRepository, 'readOrders'>,
     @Inject(RestoreWatch)
     private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
     @Inject(SecretWatch) private readonly secret: Pick<SecretWatch, 'isShared'>,
@@ -84,7 +84,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     registry: Registry,
     @Inject(CONFIGURATION) configuration: MailConfiguration,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly giveWay?: GiveWayPolicy,
+    @Optional() @Inject(GiveWayPolicy) private readonly giveWay?: Pick<GiveWayPolicy, 'isActive'>,
   ) {
     const { SHOP_URL: url = '', TOKEN_SECRET: tokenSecret = '', SMTP_URL, MAIL_FROM = '' } = configuration;
     this.#shop = { url, tokenSecret };

@@ -2,6 +2,7 @@ import dns from 'node:dns';
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
+import type { MailMessage } from '@seatlog/contracts';
 import { freePort, issueCertificate } from '@seatlog/local-stack';
 import { peerTimers } from '@seatlog/runtime';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
@@ -9,7 +10,13 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { delayAfter, MailServer, outcomeOfFailure } from './mail-server.ts';
 
 const certificate = await issueCertificate('localhost');
-const mailTo = (name: string) => ({ to: `${name}@example.org`, text: 'Tickets', attachments: [] }) as never;
+const mailTo = (name: string): MailMessage => ({
+  to: { name, address: `${name}@example.org` },
+  subject: 'Tickets',
+  text: 'Tickets',
+  html: '<p>Tickets',
+  attachments: [],
+});
 
 async function connect(handlers: SMTPServerOptions, query = '', login = '') {
   const options = { disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 1 };
@@ -21,7 +28,7 @@ async function connect(handlers: SMTPServerOptions, query = '', login = '') {
   const server = new MailServer(`smtp://${login}127.0.0.1:${port}?greetingTimeout=600000${query}`, 'shop@example.org');
   onTestFinished(() => server.close(0));
   const send = async (name: string): Promise<string> => {
-    return (await server.send(mailTo(name), { messageId: name, attempts: 1 } as never)).status;
+    return (await server.send(mailTo(name), { messageId: name, attempts: 1 })).status;
   };
   return { smtp, server, send };
 }
@@ -104,7 +111,7 @@ function resolveToTwoAddresses() {
 async function sendTo(url: string) {
   const server = new MailServer(url, 'shop@example.org');
   onTestFinished(() => server.close(0));
-  return server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+  return server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 });
 }
 
 it.runIf(process.platform === 'linux')('E10: names the cause if all addresses of the host fail', async () => {
@@ -162,7 +169,7 @@ it.each([
 ])('E10: silence is an outage only before the login: %s', async (step, expected) => {
   using schedule = vi.spyOn(peerTimers, 'schedule');
   const { server } = await connect({ [step]: () => schedule.mock.lastCall?.[1]() });
-  const outcome = await server.send(mailTo('anna'), { messageId: 'anna', attempts: 50 } as never);
+  const outcome = await server.send(mailTo('anna'), { messageId: 'anna', attempts: 50 });
   expect(outcome).toEqual({ status: 'DUE', error: expect.stringContaining('within 600000 ms'), ...expected });
 });
 
@@ -288,7 +295,7 @@ it.each([false, true])('E10: keeps to a server that allows one connection, with 
   const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&maxMessages=2&tls.rejectUnauthorized=false`;
   const server = new MailServer(url, 'shop@example.org');
   onTestFinished(() => server.close(0));
-  const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never);
+  const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 });
   expect(await Promise.all(Array.from({ length: 10 }, send))).toEqual(
     Array.from({ length: 10 }, () => ({ status: 'SENT' })),
   );
@@ -304,6 +311,6 @@ it('E10: speaks plain SMTP on port 465 if the scheme says so', async () => {
   using redirect = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket) {
     return open.call(this, port, '127.0.0.1');
   });
-  expect(await server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 } as never)).toEqual({ status: 'SENT' });
+  expect(await server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 })).toEqual({ status: 'SENT' });
   expect(redirect.mock.calls.flat(2)).toContainEqual(expect.objectContaining({ port: 465 }));
 });

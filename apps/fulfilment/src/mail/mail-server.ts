@@ -49,6 +49,8 @@ const UNCONFIRMED: MailOutcome = {
     'The service stopped before the mail server responded. The server has the whole mail, so it has probably arrived',
 };
 
+type Attempt = Pick<DueMail, 'messageId' | 'attempts'>;
+
 interface Transfer {
   stage: SmtpStage;
   readonly stopping: AbortController;
@@ -80,7 +82,7 @@ export class MailServer {
     this.#intervalMs = rateDelta / rateLimit;
   }
 
-  async send(message: MailMessage, mail: DueMail): Promise<MailOutcome> {
+  async send(message: MailMessage, mail: Attempt): Promise<MailOutcome> {
     if (this.#isClosed) return NOT_SENT;
     let sender = this.#freeSenders.pop();
     if (sender === undefined) sender = await new Promise<Sender>((resolve) => this.#waiting.push(resolve));
@@ -114,7 +116,7 @@ export class MailServer {
   async #transmit(
     sender: Sender,
     message: MailMessage,
-    { messageId, attempts }: DueMail,
+    { messageId, attempts }: Attempt,
   ): Promise<{ readonly outcome: MailOutcome; readonly pauseMs?: number }> {
     if (this.#isClosed) return { outcome: NOT_SENT };
     const transfer: Transfer = { stage: 'connecting', stopping: new AbortController() };

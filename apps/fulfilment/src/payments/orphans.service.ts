@@ -39,8 +39,8 @@ export class OrphansService {
 
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly watch: RestoreWatch,
-    private readonly gateway: PaymentGateway,
+    @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
+    @Inject(PaymentGateway) private readonly gateway: Pick<PaymentGateway, 'list'>,
     private readonly metrics: PaymentMetrics,
     @InjectKafkaClient() kafka: KafkaClient,
     @Inject(CONFIGURATION)

@@ -18,7 +18,7 @@ export class PaymentMetrics {
 
   constructor(
     registry: Registry,
-    payments: PaymentRepository,
+    @Inject(PaymentRepository) payments: Pick<PaymentRepository, 'paymentBacklog'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {
     const registers = [registry];

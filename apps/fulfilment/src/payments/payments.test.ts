@@ -377,7 +377,7 @@ it('P4: cancels an authorization without an order, but not one whose order waits
   const metrics = new PaymentMetrics(new Registry(), payments, logger);
   const sweep = new OrphansService(
     payments,
-    { isCurrent: async () => true } as never,
+    { isCurrent: async () => true },
     provider.gateway,
     metrics,
     client,

@@ -22,8 +22,9 @@ export class ProviderChangesService {
   #nextCompleteSweep = 0;
 
   constructor(
-    private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway,
+    @Inject(PaymentRepository)
+    private readonly payments: Pick<PaymentRepository, 'recheckChangedPayments' | 'recheckUnknownRefunds'>,
+    @Inject(PaymentGateway) private readonly gateway: Pick<PaymentGateway, 'listChanges'>,
     @Inject(LOGGER) private readonly logger: Logger,
   ) {}
 

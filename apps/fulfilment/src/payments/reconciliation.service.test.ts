@@ -12,6 +12,7 @@ const { pass } = useVirtualTime();
 const logger = createLogger({ service: 'test', level: 'silent' });
 const { signal } = new AbortController();
 const [MINUTE, DAY] = [60_000, 86_400_000];
+const CHANGE = { reference: 'pi', id: 're', status: 'failed' } as const;
 const NOW = 1000 * DAY;
 
 it('T15, P15: searches nothing during a replay, and then each thing at its interval', async () => {
@@ -26,12 +27,12 @@ it('T15, P15: searches nothing during a replay, and then each thing at its inter
   const [isCurrent, orphans, changes] = [vi.fn().mockResolvedValue(false), vi.fn(), vi.fn()];
   const settings = { PARTITION_KEY: 'seat', PAYMENT_RECONCILE_INTERVAL_MS: MINUTE } as const;
   const service = new ReconciliationService(
-    cancellations as never,
-    { wakeUnsettledCurrentPayments: wake, readAgreedTime: async () => NOW } as never,
-    { isCurrent } as never,
-    { sweep: orphans } as never,
-    { sweep: changes } as never,
-    { settledAt: performance.now() } as never,
+    cancellations,
+    { wakeUnsettledCurrentPayments: wake, readAgreedTime: async () => NOW },
+    { isCurrent, replayId: null },
+    { sweep: orphans },
+    { sweep: changes, startOver() {} },
+    { settledAt: performance.now() },
     new Shutdown(logger),
     settings,
     logger,
@@ -70,12 +71,12 @@ it('T15: searches the provider completely, and at once, after a replay', async (
     { sweep: vi.fn(), startOver: vi.fn() },
   ];
   const service = new ReconciliationService(
-    { findOrdersOfCancelledEvents: async () => [] } as never,
-    { wakeUnsettledCurrentPayments: async () => ({ count: 0 }), readAgreedTime: async () => NOW } as never,
-    watch as never,
-    { sweep: vi.fn() } as never,
-    changes as never,
-    { settledAt: -Infinity } as never,
+    { findOrdersOfCancelledEvents: async () => [], cancelOrders: async () => [] },
+    { wakeUnsettledCurrentPayments: async () => ({ count: 0, next: '' }), readAgreedTime: async () => NOW },
+    watch,
+    { sweep: vi.fn() },
+    changes,
+    { settledAt: -Infinity },
     new Shutdown(logger),
     { PARTITION_KEY: 'seat', PAYMENT_RECONCILE_INTERVAL_MS: 5 * MINUTE },
     logger,
@@ -109,8 +110,8 @@ describe('the search for authorizations without an order', () => {
     const settings = { PAYMENT_ORPHAN_AGE_MS: MINUTE, WORKER_GROUP: 'workers' };
     const service = new OrphansService(
       payments as never,
-      { isCurrent } as never,
-      { list } as never,
+      { isCurrent },
+      { list },
       { orphans: { inc } } as never,
       { admin() {} } as never,
       settings,
@@ -183,12 +184,12 @@ it('P18: lists the new changes in each sweep, all of them after a pause per item
   let failure: Error | null = null;
   async function* listChanges(from: number) {
     since.push(from - NOW);
-    yield* [{ reference: 'pi' }, null, null];
+    yield* [CHANGE, null, null];
     if (failure !== null) throw failure;
   }
   const service = new ProviderChangesService(
-    { recheckChangedPayments: recheck, recheckUnknownRefunds: async () => {} } as never,
-    { listChanges } as never,
+    { recheckChangedPayments: recheck, recheckUnknownRefunds: async () => {} },
+    { listChanges },
     logger,
   );
   await expect(service.sweep(NOW, AbortSignal.abort())).rejects.toThrow('aborted');
@@ -196,14 +197,16 @@ it('P18: lists the new changes in each sweep, all of them after a pause per item
   failure = new Error('no disputes');
   for (const ms of [400, 500]) await expect(service.sweep(NOW + ms, signal)).rejects.toBe(failure);
   expect(since).toEqual([-180 * DAY, -180 * DAY, -2 * MINUTE, 300 - 180 * DAY, 300 - 2 * MINUTE, 300 - 2 * MINUTE]);
-  expect(recheck.mock.calls).toEqual(Array.from({ length: 5 }, () => [[{ reference: 'pi' }]]));
+  expect(recheck.mock.calls).toEqual(Array.from({ length: 5 }, () => [[CHANGE]]));
 });
 
 it('T34: lists all changes again after the clock was ahead', async () => {
-  const listChanges = vi.fn((_from: number) => [null]);
+  const listChanges = vi.fn(async function* (_from: number) {
+    yield null;
+  });
   const service = new ProviderChangesService(
-    { recheckUnknownRefunds: async () => {} } as never,
-    { listChanges } as never,
+    { recheckChangedPayments: async () => 0, recheckUnknownRefunds: async () => {} },
+    { listChanges },
     logger,
   );
   for (const now of [NOW + DAY, NOW]) await service.sweep(now, signal);

@@ -59,12 +59,14 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
   #replayId: string | null | undefined;
 
   constructor(
-    private readonly cancellations: CancellationRepository,
-    private readonly payments: PaymentRepository,
-    private readonly watch: RestoreWatch,
-    private readonly orphans: OrphansService,
-    private readonly changes: ProviderChangesService,
-    private readonly settlement: SettlementService,
+    @Inject(CancellationRepository)
+    private readonly cancellations: Pick<CancellationRepository, 'cancelOrders' | 'findOrdersOfCancelledEvents'>,
+    @Inject(PaymentRepository)
+    private readonly payments: Pick<PaymentRepository, 'readAgreedTime' | 'wakeUnsettledCurrentPayments'>,
+    @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'isCurrent' | 'replayId'>,
+    @Inject(OrphansService) private readonly orphans: Pick<OrphansService, 'sweep'>,
+    @Inject(ProviderChangesService) private readonly changes: Pick<ProviderChangesService, 'startOver' | 'sweep'>,
+    @Inject(SettlementService) private readonly settlement: Pick<SettlementService, 'settledAt'>,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_RECONCILE_INTERVAL_MS'>,
@@ -128,7 +130,7 @@ export class ReconciliationService implements OnApplicationBootstrap, OnModuleDe
     if (payments > 0) this.logger.info({ payments }, 'payments are due whose messages have not arrived');
   }
 
-  #searchProvider(task: string, search: OrphansService | ProviderChangesService): void {
+  #searchProvider(task: string, search: Pick<OrphansService | ProviderChangesService, 'sweep'>): void {
     let searchedAt = -Infinity;
     let searchedAfter = this.#replayId;
     this.#repeat(task, this.configuration.PAYMENT_RECONCILE_INTERVAL_MS, async () => {

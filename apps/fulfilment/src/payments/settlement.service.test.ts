@@ -54,14 +54,14 @@ function settlementOf(count: number, fields = {}, settings = {}) {
   const giveWay = { isOn: false };
   const service = new SettlementService(
     payments as never,
-    { isCurrent } as never,
+    { isCurrent },
     gateway as never,
     new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100),
-    { report } as never,
+    { report },
     new Shutdown(logger),
     configuration as never,
     logger,
-    { isActive: () => giveWay.isOn } as never,
+    { isActive: () => giveWay.isOn },
   );
   /** Returns the exit code, and clears it, because test files share a process. */
   const stop = async () => {
@@ -201,7 +201,7 @@ it('P3: offers no call while the provider asks for a pause', async () => {
 it('counts each change of a payment once, and reports the backlog', async () => {
   const registry = new Registry();
   const paymentBacklog = vi.fn().mockRejectedValueOnce(OUTAGE).mockResolvedValue({ payments: 7, oldestAgeMs: 1500 });
-  const metrics = new PaymentMetrics(registry, { paymentBacklog } as never, logger);
+  const metrics = new PaymentMetrics(registry, { paymentBacklog }, logger);
   const counts = async () =>
     Array.from((await registry.metrics()).matchAll(/outcome="(.+)"\} (\d+)/g), ([, name, n]) => `${name} ${n}`).join();
   expect(await counts()).toMatch(/^captured 0(,[a-z-]+ 0){10}$/);

@@ -58,14 +58,14 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
 
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly watch: RestoreWatch,
+    @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
     private readonly gateway: PaymentGateway,
     budget: RateBudget,
-    private readonly metrics: PaymentMetrics,
+    @Inject(PaymentMetrics) private readonly metrics: Pick<PaymentMetrics, 'report'>,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Settings,
     @Inject(LOGGER) private readonly logger: Logger,
-    @Optional() private readonly giveWay?: GiveWayPolicy,
+    @Optional() @Inject(GiveWayPolicy) private readonly giveWay?: Pick<GiveWayPolicy, 'isActive'>,
   ) {
     this.#budget = budget;
     this.#leaseMs = Math.min(MAX_LEASE_MS, 2 * budget.maxWaitMs + 3 * configuration.PAYMENT_TIMEOUT_MS);

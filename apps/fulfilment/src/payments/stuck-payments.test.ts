@@ -34,7 +34,7 @@ const cancellations = new CancellationRepository(fixture.database);
 const stuckWork = new StuckWorkRepository(fixture.database);
 const logger = createLogger({ service: 'test', level: 'silent' });
 const configuration = readConfiguration(configurationSchema, { DATABASE_URL: fixture.url, BROKERS: '127.0.0.1:1' });
-const workers = { isCurrent: async () => true } as never;
+const workers = { isCurrent: async () => true, replayId: null };
 const metrics = new PaymentMetrics(new Registry(), payments, logger);
 const settlement = new SettlementService(
   payments,
@@ -96,13 +96,13 @@ async function close(paid: Paid, note: string): Promise<boolean> {
   return isClosed;
 }
 
-function reconcile(search: object, settings = configuration) {
-  const searches = [search, search] as [never, never];
+function reconcile(search: Pick<OrphansService, 'sweep'>, settings = configuration) {
   const service = new ReconciliationService(
     cancellations,
     payments,
     workers,
-    ...searches,
+    search,
+    { ...search, startOver() {} },
     settlement,
     new Shutdown(logger),
     settings,
