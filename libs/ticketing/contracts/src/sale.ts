@@ -100,7 +100,7 @@ export interface EventCancellation {
   /** Orders that have seats, or had them until the cancellation, or arrived after it. */
   readonly orders: number;
   readonly seats: number;
-  /** The price of those of these seats that the provider refunds. */
+  /** The price of those of these seats that the provider refunds, less what an operator has refunded there. */
   readonly amount: number;
   /** The price of the others, which the box office must pay back. */
   readonly boxOfficeAmount: number;
