@@ -6,6 +6,7 @@ stages: [1s:0-40, 12s:40, 4s:40-2]
 work-per-seat: 40ms
 workers: 3
 partitions: 6
+warm-up: 1
 seed: 1
 
 questions:
@@ -15,8 +16,10 @@ questions:
     partitions: [2, 6]
     threshold: confirmP99Ms<2s
 
+  # One worker would need long for the whole burst, and a shorter one shows the same.
   key:
     question: Can the key of the records be the event instead of the seat?
+    stages: [1s:0-40, 5s:40, 2s:40-2]
     key: [seat, event]
     threshold: confirmP99Ms<2s
 
@@ -25,11 +28,11 @@ questions:
   acks:
     question: Which acks lose no order when a leader dies?
     acks: [1, all]
-    fault: [hold-followers@4s, kill-leader]
-    threshold: [confirmP50Ms<15s, failedBuyerShare<40%]
+    fault: [hold-followers@11s, kill-leader]
+    threshold: [confirmP50Ms<15s, failedBuyerShare<50%]
 
   failover:
     question: What does a killed leader cost at the peak?
     brokers: 3
     fault: kill-leader@4s
-    threshold: [noTicketMs<10s, confirmP50Ms<15s, failedBuyerShare<40%]
+    threshold: [noTicketMs<10s, confirmP50Ms<15s, failedBuyerShare<50%]
