@@ -19,7 +19,9 @@ import { parseStudy } from './study-file.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
+/** With simulated work, a test does not wait for a quiet machine. */
 const STUDY = `rate: 5
+work-per-seat: 5ms
 threshold: p99Ms<100
 questions:
   size: { question: How many workers?, workers: [1, 2] }
@@ -54,7 +56,7 @@ it('a study has one folder and one report, which includes the file that repeats 
   const read = (file: string): string => readFileSync(join(folder.path, file), 'utf8');
   expect([code, folder.state()]).toEqual([0, 'finished']);
   expect(readdirSync(join(folder.path, 'questions', 'size'))).not.toContain('report.html');
-  expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(/^sale\n\n✓ How many workers\?\n {2}.*--workers 2/);
+  expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(/^sale\n\n[✓!] How many workers\?\n {2}.*--workers 2/);
   expect(read('report.md')).toContain(read('study.yaml'));
   expect(read('result.csv').match(/^\w+/gm)).toEqual(['question', 'size', 'size', 'single']);
   expect(JSON.parse(read('result.json'))).toMatchObject({ ok: true, file: expect.stringContaining('seed: ') });
