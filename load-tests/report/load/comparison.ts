@@ -178,6 +178,8 @@ function answerOf(run: Run, { values, answer }: Comparison): string {
   if (answer.length === 0) return 'No value met all limits.';
   if (!values.some(wasJudged)) return 'The check passed.';
   const [names, isOne] = [listOf(answer, 'and'), answer.length === 1];
+  if (having('inconclusive'))
+    return `${names} met all limits, but the test of ${having('inconclusive')} is inconclusive.`;
   if (dimensions.some(({ name }) => isSize(name)))
     return `${names} ${isOne ? 'is the smallest value' : 'are the smallest values'} that met all limits.`;
   return answer.length === values.length ? 'All values met all limits.' : `Only ${names} met all limits.`;

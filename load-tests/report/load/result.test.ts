@@ -223,6 +223,14 @@ describe('a list', () => {
     expect(loadResultOf(run).comparison).toMatchObject({ values: [{ lost: 0 }, { lost: 7 }], ratios: [] });
   });
 
+  it('does not say that a value missed a limit if its fault had no effect', () => {
+    const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => ({
+      ...sale(),
+      fault: acks === '1' ? { ...fault, noEffect: 'why' } : fault,
+    }));
+    expect(verdictOf(run)).toMatch(/^0 ✓ --acks all met all limits, but the test of --acks 1 is inconclusive\./);
+  });
+
   it('names no smallest value before all have been tested', () => {
     const run = syntheticList({ workers: [4, 2] }, () => sale());
     expect(verdictOf({ ...run, attempts: run.attempts.slice(0, 1) })).toMatch(
