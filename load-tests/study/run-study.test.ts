@@ -56,7 +56,9 @@ it('a study has one folder and one report, which includes the file that repeats 
   const read = (file: string): string => readFileSync(join(folder.path, file), 'utf8');
   expect([code, folder.state()]).toEqual([0, 'finished']);
   expect(readdirSync(join(folder.path, 'questions', 'size'))).not.toContain('report.html');
-  expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(/^sale\n\n[✓!] How many workers\?\n {2}.*--workers 2/);
+  expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(
+    /^sale\n\n[✓!] How many workers\?\n {2}.*--workers 2/,
+  );
   expect(read('report.md')).toContain(read('study.yaml'));
   expect(read('result.csv').match(/^\w+/gm)).toEqual(['question', 'size', 'size', 'single']);
   expect(JSON.parse(read('result.json'))).toMatchObject({ ok: true, file: expect.stringContaining('seed: ') });
