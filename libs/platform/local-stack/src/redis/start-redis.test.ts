@@ -36,6 +36,7 @@ describe('startRedis', () => {
     const dataDirectory = folderOfTest();
     mkdirSync(join(dataDirectory, 'redis'), { mode: 0o755 });
     await using server = await startRedis({ dataDirectory, password: 'of-the-owner' });
+    expect(server.url).toBe(`redis://default:of-the-owner@127.0.0.1:${server.port}`);
     expect(await pingRedis(server.url)).toBe('PONG');
     await expect(pingRedis(`redis://127.0.0.1:${server.port}`)).rejects.toThrow('NOAUTH');
     expect(commandLineOf(server.process.pid) + server.process.logTail()).not.toContain('of-the-owner');

@@ -72,7 +72,8 @@ export async function startRedis(options: RedisOptions): Promise<RedisServer> {
     ...options.settings,
     ...program.container?.settings,
   };
-  const url = `redis://${password === '' ? '' : `:${encodeURIComponent(password)}@`}${host}:${port}`;
+  // `redis-cli` would send an empty name of a user, which Redis refuses.
+  const url = `redis://${password === '' ? '' : `default:${encodeURIComponent(password)}@`}${host}:${port}`;
   const args = [passwordFile, ...Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)])];
   const child = new StackProcess({
     name: 'redis',
