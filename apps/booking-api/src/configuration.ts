@@ -186,6 +186,7 @@ export const configurationSchema = z
     PAGES_FOLDER: field.path
       .default(fileURLToPath(new URL('../../web/dist/shop', import.meta.url)))
       .describe('Folder with the built pages of the shop.'),
+    SHOP_URL: field.baseUrl.optional().describe('A public shop redirects plain HTTP to the port of this HTTPS address.'),
     MAP_URL: field.baseUrl.default('http://localhost:8082').describe('Address of the seat projector for browsers.'),
     SEAT_PROJECTOR_URL: field.baseUrl
       .optional()

@@ -12,15 +12,18 @@ import type { HttpAdapter } from './http-adapter.ts';
 export class HttpsRedirectModule implements OnModuleInit {
   constructor(
     @Inject(HttpAdapterHost) private readonly adapterHost: HttpAdapterHost<HttpAdapter>,
-    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PUBLIC_SHOP'>,
+    @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'PUBLIC_SHOP' | 'SHOP_URL'>,
   ) {}
 
   onModuleInit(): void {
-    if (!this.configuration.PUBLIC_SHOP) return;
+    const { PUBLIC_SHOP, SHOP_URL } = this.configuration;
+    if (!PUBLIC_SHOP) return;
+    // The request has only the port of plain HTTP.
+    const port = SHOP_URL?.startsWith('https:') ? new URL(SHOP_URL).port : '';
     this.adapterHost.httpAdapter.getInstance().addHook('onRequest', ({ headers, hostname, url }, reply, proceed) => {
       if (headers['x-forwarded-proto'] !== 'http') return proceed();
       // A cache in front of the shop may not tell the two protocols apart.
-      void reply.header('cache-control', 'private').redirect(`https://${hostname}${url}`, 308);
+      void reply.header('cache-control', 'private').redirect(`https://${hostname}${port && `:${port}`}${url}`, 308);
     });
   }
 }
