@@ -24,7 +24,9 @@ const OWNERS: Readonly<Record<ReturnType<typeof ownerOf>, string>> = {
 
 export function describePlan(facts: PlanFacts, { createdAt, database, saveTo, publications }: PlanNames): string {
   const { backup, present, undoProblem } = facts;
-  const undo = saveTo === null ? 'There is nothing to save.' : `The present tables are first saved in ${saveTo}`;
+  // An absolute path of a container would not exist on the operator's machine.
+  const place = saveTo === '.' ? 'the current folder.' : saveTo;
+  const undo = saveTo === null ? 'There is nothing to save.' : `The present tables are first saved in ${place}`;
   const rows = {
     Backup: `${summarize(backup)}, from ${createdAt}`,
     Events: abridged(backup.events.map(({ id }) => id)).join(', '),

@@ -1,6 +1,6 @@
 /** A restore (T22). It shows a plan, refuses a harmful one, saves the present tables, and only then replaces them. */
 import { accessSync, constants, existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { DatabaseRefusedError, isOwnMigration } from '@seatlog/booking-database';
 import { type MigrationSession, openMigrationSession } from '@seatlog/provisioning';
 import { errorMessage, OperationError } from '@seatlog/runtime';
@@ -71,7 +71,7 @@ export async function restoreShop(
   const trial = await runTrial(restore).catch((error: unknown) => tryUpgradedDump(restore, error));
   const facts = await collectFacts(restore, trial);
   const database = `the database ${target.name} at ${new URL(shop.databaseUrl).host}`;
-  const saveTo = hasData(facts.present) ? resolve(options.saveTo ?? '.') : null;
+  const saveTo = hasData(facts.present) ? (options.saveTo ?? '.') : null;
   await dialogue.showPlan(facts, { createdAt: dump.createdAt, database, saveTo, publications: target.publications });
   await judge(restore, findHarms(facts));
   if (options.check !== true) await execute(restore, facts, trial);
