@@ -2,6 +2,7 @@ import { type Admin, type ClusterDescription, KafkaClientError, type NodeDescrip
 import { partitionFilters, readTopicDetails } from '../admin/topic-health.ts';
 import type { Context } from '../context.ts';
 import { hasCode, OperationError } from '../failures.ts';
+import { checkSpace } from './disk-space.ts';
 
 export interface Finding {
   readonly status: 'ok' | 'warning' | 'failed';
@@ -9,7 +10,6 @@ export interface Finding {
   readonly hint?: string;
 }
 
-const MIN_FREE_SHARE = 0.1;
 const MAX_NAMED_PARTITIONS = 5;
 
 export async function checkCluster(context: Context): Promise<Finding[]> {
@@ -119,18 +119,12 @@ async function checkGroups(admin: Admin, { brokers }: ClusterDescription): Promi
 
 async function checkDisks(admin: Admin, { brokers }: ClusterDescription): Promise<Finding[]> {
   const directories = await admin.describeLogDirs(brokers.map(({ id }) => id));
-  const findings = directories.flatMap(({ brokerId, path, error, totalBytes, usableBytes }): Finding[] => {
+  const findings = directories.flatMap(({ brokerId, path, error, ...space }): Finding[] => {
     const subject = `${path} of broker ${brokerId}`;
     if (error !== null) return [{ status: 'failed', message: `${subject} is offline`, hint: "see the broker's log" }];
-    if (totalBytes === null || usableBytes === null || usableBytes >= MIN_FREE_SHARE * totalBytes) return [];
-    const message = `${subject} has ${Math.floor((100 * usableBytes) / totalBytes)} % free space`;
-    return [
-      {
-        status: 'warning',
-        message,
-        hint: 'enlarge the disk, or find large topics with `seatlog log-dirs`; before you lower the retention of a shop, read docs/reference/losses.md#retention',
-      },
-    ];
+    const hint =
+      'enlarge the disk, or find large topics with `seatlog log-dirs`; before you lower the retention of a shop, read docs/reference/losses.md#retention';
+    return checkSpace(subject, space, hint);
   });
   return findings.length > 0 ? findings : [{ status: 'ok', message: 'all log directories are online' }];
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetterRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
 import { createClient } from '@seatlog/kafka-client';
-import { freePort } from '@seatlog/local-stack';
+import { freePort, query } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
 import { withBroker } from '../testing/run-seatlog.ts';
 
@@ -81,4 +81,23 @@ it('T24: doctor names the partition and the member that make no progress, but no
   while (await Promise.race([checking.then(() => false), sleep(200, true)])) await (await polls.next()).value.commit();
   await polls.return?.();
   expect(await checking).toMatchObject({ code: 0, stdout: expect.not.stringContaining('progress') });
+});
+
+it('F7: doctor fails while PostgreSQL cannot write a file, but not if a limit forbids that', async () => {
+  const { cluster, run } = await withBroker();
+  await using stored = await databaseFixture();
+  const doctor = (setting: string) => {
+    const DATABASE_URL = `${stored.url}?options=${encodeURIComponent(`-c ${setting}`)}`;
+    return run('doctor', { env: { BROKERS: cluster.bootstrapServers, DATABASE_URL } });
+  };
+  expect((await doctor('temp_file_limit=0')).stdout).toContain('✓ no service reports work that is stuck');
+  await query(
+    stored.url,
+    `CREATE FUNCTION public.generate_series(integer, integer) RETURNS SETOF integer LANGUAGE plpgsql
+    AS 'BEGIN RAISE disk_full; END'`,
+  );
+  expect(await doctor('search_path=public,pg_catalog')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('✗ the disk of PostgreSQL is full'),
+  });
 });

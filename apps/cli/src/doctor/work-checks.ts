@@ -3,6 +3,7 @@ import {
   type BookingDatabase,
   DeadLetterRepository,
   FAILING_REMEDIES,
+  isDiskFull,
   remedyOf,
   type ServiceStall,
   StuckWorkRepository,
@@ -15,6 +16,12 @@ import type { Finding } from './cluster-checks.ts';
 import type { Context } from '../context.ts';
 import { checkPartitions } from './partition-checks.ts';
 import { withDatabase } from '../shop-database.ts';
+
+const FULL_DISK: Finding = {
+  status: 'failed',
+  message: 'the disk of PostgreSQL is full, so no order is confirmed',
+  hint: 'free some space; the orders wait in the log, and the services need no restart',
+};
 
 /** Returns DATABASE_URL, else the database of the demo whose brokers the command uses. */
 export function databaseUrlOf(context: Context): string | undefined {
@@ -33,6 +40,8 @@ export async function checkWork(context: Context, isClusterHealthy: boolean): Pr
     const replay = await findReplay(database);
     isReplaying = replay.length > 0;
     return [
+      // A server can forbid the temporary file with which this tries the disk.
+      ...((await isDiskFull(database).catch(() => false)) ? [FULL_DISK] : []),
       ...(await findStuckWork(new StuckWorkRepository(database))),
       ...replay,
       ...(await findDeadLetters(database)),

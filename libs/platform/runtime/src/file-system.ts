@@ -18,6 +18,8 @@ export interface FileSystem {
   replaceFileInBackground(path: string, bytes: Uint8Array, done: Completion): void;
   /** Returns null if the path does not exist. */
   stat(path: string): FileStat | null;
+  /** Describes the disk that has this path. Returns null if it has no fixed size. */
+  diskSpace(path: string): DiskSpace | null;
   /** Returns the entries of a directory, sorted by name. */
   readDirectory(path: string): readonly DirectoryEntry[];
   /** Creates a directory and its parents. Does nothing if it exists. */
@@ -79,6 +81,12 @@ export interface FileStat {
   readonly type: EntryType;
   readonly size: number;
   readonly modifiedAt: number;
+}
+
+export interface DiskSpace {
+  readonly totalBytes: number;
+  /** What a process without privileges can still write. */
+  readonly usableBytes: number;
 }
 
 export type EntryType = 'file' | 'directory' | 'other';

@@ -38,6 +38,10 @@ export const nodeFileSystem: FileSystem = {
       return found === undefined ? null : { type: entryTypeOf(found), size: found.size, modifiedAt: found.mtimeMs };
     });
   },
+  diskSpace(file) {
+    const { bsize, blocks, bavail } = attempt('stat', file, () => fs.statfsSync(file));
+    return blocks === 0 ? null : { totalBytes: blocks * bsize, usableBytes: bavail * bsize };
+  },
   readDirectory: (directory) => attempt('readdir', directory, () => entriesOf(directory)),
   makeDirectory(directory) {
     attempt('mkdir', directory, () => fs.mkdirSync(directory, { recursive: true }));

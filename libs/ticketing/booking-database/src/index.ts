@@ -75,6 +75,7 @@ export { type BookingTransaction, inTransaction } from './connection/transaction
 export { DeadLetterRepository } from './dead-letters/dead-letter-repository.ts';
 export { parkedKeyOf } from './dead-letters/parked-records.ts';
 export type { DeadLetter } from './dead-letters/read-dead-letters.ts';
+export { isDiskFull } from './health/is-disk-full.ts';
 export { StuckWorkRepository } from './health/stuck-work-repository.ts';
 export {
   FAILING_REMEDIES,

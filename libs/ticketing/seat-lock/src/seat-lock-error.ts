@@ -36,7 +36,7 @@ const TRANSIENT_CODES: ReadonlySet<string> = new Set([
   'CLUSTERDOWN',
   'LOADING',
   'MASTERDOWN',
-  // Redis cannot write its files, as on a full disk. It recovers by itself.
+  // Redis cannot write its files, as on a full disk. With `appendfsync always`, it exits instead.
   'MISCONF',
   'NOREPLICAS',
   'OOM',

@@ -3,6 +3,18 @@ import { describe, expect, it } from 'vitest';
 import { batchOf, startTestBroker } from '../testing/test-broker.ts';
 
 describe('DescribeLogDirs', () => {
+  it('returns the size and the free space of the disk', async () => {
+    await using broker = await startTestBroker();
+    broker.fileSystem.capacityBytes = 50_000_000;
+    await broker.createTopic('a');
+    const client = await broker.connect();
+    const describeDisk = async () => (await client.request(apis.describeLogDirs, 4, { topics: [] })).results[0]!;
+    const before = await describeDisk();
+    await broker.append('a', batchOf({ values: ['x'.repeat(500_000)] }));
+    expect(before.totalBytes).toBe(50_000_000);
+    expect(before.usableBytes - (await describeDisk()).usableBytes).toBeGreaterThan(500_000);
+  });
+
   it.each([1, 2, 3, 4, 5])('version %i returns the sizes of the local replicas', async (version) => {
     await using broker = await startTestBroker();
     await broker.createTopic('a', {}, 2);

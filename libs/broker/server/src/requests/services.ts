@@ -9,7 +9,7 @@
 import type { AnyApi } from '@seatlog/kafka-protocol';
 import type { CreateTopicsContext } from '@seatlog/metadata-quorum';
 import type { FetchSessionCache } from '@seatlog/replication';
-import type { Clock, Random, Timers, Turns } from '@seatlog/runtime';
+import type { Clock, FileSystem, Random, Timers, Turns } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { AutoTopicCreationManager } from '../controller/auto-topic-creation-manager.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
@@ -29,6 +29,7 @@ export interface BrokerServices {
   readonly timers: Timers;
   readonly turns: Turns;
   readonly random: Random;
+  readonly fileSystem: FileSystem;
   readonly systemCalls?: SystemCalls | string;
   readonly log: Logger;
   readonly metrics: BrokerMetrics;

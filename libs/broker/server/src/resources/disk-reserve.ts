@@ -60,6 +60,7 @@ export class DiskReserve {
       rename: (from, to) => this.#insist(() => files.rename(from, to)),
       readFile: (path) => files.readFile(path),
       stat: (path) => files.stat(path),
+      diskSpace: (path) => files.diskSpace(path),
       readDirectory: (path) => files.readDirectory(path),
       makeDirectory: (path) => files.makeDirectory(path),
       syncDirectory: (path) => files.syncDirectory(path),

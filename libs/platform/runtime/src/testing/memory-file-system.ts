@@ -1,6 +1,7 @@
 import {
   type Completion,
   type DirectoryEntry,
+  type DiskSpace,
   type FileHandle,
   type FileLock,
   type FileStat,
@@ -138,6 +139,12 @@ export class MemoryFileSystem implements FileSystem {
     if (node === null) return null;
     if (node instanceof MemoryDirectory) return { type: 'directory', size: 0, modifiedAt: 0 };
     return { type: 'file', size: node.size, modifiedAt: node.modifiedAt };
+  }
+
+  diskSpace(path: string): DiskSpace | null {
+    this.#requirePower('stat', path);
+    if (this.capacityBytes === Number.POSITIVE_INFINITY) return null;
+    return { totalBytes: this.capacityBytes, usableBytes: Math.max(0, this.capacityBytes - this.#usedBytes('/')) };
   }
 
   readDirectory(path: string): readonly DirectoryEntry[] {
