@@ -164,7 +164,10 @@ it.each(['alerts.yaml', 'dashboards/ticketing.json', 'dashboards/kafka.json'])(
     const exported = [...(await scrape()).matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);
     const used = readText(`infra/kubernetes/monitoring/${file}`).match(/\b[a-z]+_\w+\b(?!\()/g) ?? [];
     expect(used.length).toBeGreaterThan(10);
-    expect(used.filter((name) => !exported.includes(name.replace(/_bucket$/, '')))).toEqual([]);
+    // The service `backup` of Compose and kube-state-metrics serve these.
+    const ofBackups = /^(seatlog_backup_timestamp_seconds|kube_cronjob_|status_last_successful_time)$/;
+    const missing = used.filter((name) => !exported.includes(name.replace(/_bucket$/, '')) && !ofBackups.test(name));
+    expect(missing).toEqual([]);
   },
 );
 

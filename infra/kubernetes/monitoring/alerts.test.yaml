@@ -63,3 +63,20 @@ tests:
           - { labels: '{alertname="SeatlogPaymentsNeedOperator"}', value: 1 }
           - { labels: '{alertname="SeatlogPaymentsOverdue"}', value: 1 }
           - { labels: '{alertname="SeatlogTokenSecretsDiffer"}', value: 1 }
+  - name: a backup that was missed raises an alert, in Compose and for the CronJob of a shop
+    interval: 5m
+    input_series:
+      - { series: seatlog_backup_timestamp_seconds, values: 0 3600x10 stale }
+      - { series: 'booking_reservations_in_flight{namespace="fine"}', values: 0x340 }
+      - { series: 'booking_reservations_in_flight{namespace="failing"}', values: 0x340 }
+      - { series: 'kube_cronjob_created{cronjob="backup",namespace="fine"}', values: 0x340 }
+      - { series: 'kube_cronjob_status_last_successful_time{cronjob="backup",namespace="fine"}', values: _x290 86400x50 }
+      - { series: 'kube_cronjob_created{cronjob="backup",namespace="failing"}', values: 0x340 }
+      - { series: 'kube_cronjob_created{cronjob="backup",namespace="no-shop"}', values: 0x340 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="SeatlogBackupOld",alertstate="firing"}', eval_time: 25h, exp_samples: [] }
+      - expr: count by (namespace) (ALERTS{alertname="SeatlogBackupOld",alertstate="firing"})
+        eval_time: 28h
+        exp_samples:
+          - { labels: '{}', value: 1 }
+          - { labels: '{namespace="failing"}', value: 1 }

@@ -132,6 +132,20 @@ spec:
           annotations:
             summary: 'The disk of {{ $labels.instance }} is full.'
             description: 'Free some space, or enlarge the disk. The broker needs no restart.'
+        - alert: SeatlogBackupOld
+          # The first line is for the service of Compose, also if it has stopped. The others are for the CronJob, whose
+          # figures come from kube-state-metrics.
+          expr: |
+            time() - max(max_over_time(seatlog_backup_timestamp_seconds[15d])) > 26 * 3600
+            or (
+              time() - max by (namespace) ({__name__=~"kube_cronjob_(created|status_last_successful_time)", cronjob="backup"}) > 26 * 3600
+              and on (namespace) booking_reservations_in_flight
+            )
+          for: 15m
+          labels: { severity: critical }
+          annotations:
+            summary: 'The latest daily backup is older than 26 hours.'
+            description: 'Read the log of the service or job `backup`.'
         - alert: SeatlogTokenSecretsDiffer
           expr: max(seatlog_token_secret_mismatches) > 0
           for: 2m

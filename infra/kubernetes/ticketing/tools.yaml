@@ -31,6 +31,7 @@ spec:
               valueFrom: { secretKeyRef: { name: console, key: sasl.jaas.config } }
             - { name: SEATLOG_TARGET, value: 'http://booking-api' }
             - { name: SEATLOG_LAB_DIR, value: /var/lib/seatlog/backups/lab }
+            - { name: BACKUP_FOLDER, value: /var/lib/seatlog/backups }
             - { name: SEATLOG_COMMAND, value: kubectl exec deploy/seatlog -- seatlog }
           # An upgrade lets running commands end. The brackets keep the pattern from matching this command.
           lifecycle:
@@ -76,11 +77,7 @@ spec:
           containers:
             - name: app
               image: seatlog-tools:0.15.0
-              # It deletes its own backups after two weeks, but only if it has just written a new one.
-              command:
-                - bash
-                - -c
-                - seatlog backup "daily-$(date +%F-%H%M%S).dump" && find . -maxdepth 1 -name 'daily-*.dump' -mtime +13 -delete
+              command: [seatlog, backup, --daily]
               workingDir: /var/lib/seatlog/backups
               env:
                 - name: DATABASE_URL

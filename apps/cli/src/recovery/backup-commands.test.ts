@@ -66,6 +66,25 @@ async function backedUpShop() {
 
 const printing = (code: number, text: RegExp) => ({ code, stdout: expect.stringMatching(text) });
 
+it('a daily backup deletes old ones only when it is complete', { tags: 'pg-dump' }, async () => {
+  const { env, folder, sql, restore } = await startShop();
+  const old = Array.from({ length: 15 }, (_, index) => `daily-2020-05-${index + 10}-031700.dump`);
+  for (const name of old) fs.writeFileSync(join(folder, name), '');
+  await sql("UPDATE schema_migrations SET applied_at = '2020-05-10T12:00Z'");
+  const backUp = (variables = {}) => runSeatlog(['backup', '--daily', folder], { env: { ...env, ...variables } });
+  expect(await backUp({ PATH: folder })).toMatchObject({ code: 2 });
+  expect(fs.readdirSync(folder).sort()).toEqual(old);
+
+  expect(await backUp()).toMatchObject({ code: 0 });
+  const files = fs.readdirSync(folder).sort();
+  // The first one is older than the database.
+  expect(files.slice(0, -1)).toEqual(old.toSpliced(1, 1));
+  const latest = join(folder, files.at(-1)!);
+  expect(fs.statSync(latest).mode & 0o777).toBe(0o600);
+  expect(await restore(`${latest} --check`)).toMatchObject({ code: 0 });
+  expect(await runSeatlog(['backup', '--daily', latest], { env })).toMatchObject({ code: 2 });
+});
+
 describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
   it('leaves a public shop public, also with a backup from before its mark', async () => {
     const { env, restore, file } = await backedUpShop();

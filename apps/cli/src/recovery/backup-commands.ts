@@ -3,6 +3,7 @@ import { HARMS } from '@seatlog/recovery/harms';
 import { abortable } from '@seatlog/runtime';
 import { commaSeparated } from '../arguments.ts';
 import type { Context } from '../context.ts';
+import { KEPT_BACKUPS } from './daily-backups.ts';
 
 const DATABASE = `Without --data, it uses the database in DATABASE_URL, else the running demo.`;
 
@@ -38,12 +39,16 @@ export function addBackupCommands(program: CommandUnknownOpts, context: Context)
       '[file]',
       'a file, a folder, a named pipe, or - for the standard output (default: seatlog-<date>-<time>.dump)',
     )
+    .option(
+      '--daily',
+      `write daily-<date>-<time>.dump into the folder, and keep the latest ${KEPT_BACKUPS} of these files`,
+    )
     .option('--data <folder>', 'use the demo in this folder')
     .addHelpText('after', BACKUP_NOTES)
     .action(async (file, options) => {
       context.failureCode = 2;
-      const { runBackup } = await import('./run-backup.ts');
-      await runBackup(context, file, options);
+      const { runBackup, runDailyBackup } = await import('./run-backup.ts');
+      await (options.daily ? runDailyBackup : runBackup)(context, file, options);
     });
   program
     .command('restore')

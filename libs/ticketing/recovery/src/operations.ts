@@ -2,6 +2,7 @@
  * What an operator runs, and no service loads. `backup/` writes and reads dumps of the shop's tables, `restore/` replaces
  * the tables with a dump, and `recover/` brings the database, the log and Redis into step again.
  */
+export { fileIn } from './backup/backup-destination.ts';
 export { tablesAmong } from './backup/dump-file.ts';
 export { objectsAfter, shopObjects } from './backup/shop-objects.ts';
 export { takeBackup } from './backup/take-backup.ts';

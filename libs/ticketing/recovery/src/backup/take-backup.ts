@@ -18,6 +18,8 @@ interface Backup {
   readonly size: number;
   /** The tables of the schema that are not the shop's, and that it leaves out. */
   readonly otherTables: readonly string[];
+  /** A restore brings back the time of the backup's database. */
+  readonly databaseCreatedAt: number;
 }
 
 interface DatabaseToDump extends TargetDatabase {
@@ -40,6 +42,8 @@ export async function takeBackup(caller: Caller, databaseUrl: string, path: stri
     throw new OperationError(`the database ${name} has no shop in the schema ${schema}`, 'check DATABASE_URL');
   using programs = new PostgresPrograms(databaseUrl, major, caller.terminal);
   await checkPgDump(programs, database);
+  const { rows } = await query(databaseUrl, 'SELECT min(applied_at) AS time FROM schema_migrations');
+  const databaseCreatedAt = Number(rows[0]?.['time']);
   const destination = destinationOf(caller, fileIn(path, 'seatlog'), programs.folder);
   let dumped: DatabaseToDump = database;
   const size = await writeTo(destination, async (file) => {
@@ -53,7 +57,7 @@ export async function takeBackup(caller: Caller, databaseUrl: string, path: stri
     caller.note(`warning: ${dumped.unknownMigration}`);
     caller.note('The backup is complete, but only a release with that migration can check or restore it.');
   }
-  return { destination, size, otherTables: dumped.otherTables };
+  return { destination, size, otherTables: dumped.otherTables, databaseCreatedAt };
 }
 
 /**
