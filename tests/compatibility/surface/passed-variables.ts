@@ -25,7 +25,7 @@ const SERVERS = ['BROKERS', 'DATABASE_URL', 'REDIS_URL'];
 const OF_STACK = [...SERVERS, 'ALLOW_OTHER_TABLES', ...Object.values(BROWSER_URL_VARIABLES)];
 const WITHOUT_SCHEMA = ['SEATLOG_CLUSTER_ONLY', 'CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID'];
 /** Variables of commands, which Compose sets for its container `seatlog`. */
-const OF_COMMANDS = ['SEATLOG_TARGET', 'SEATLOG_COMMAND', 'STAGE_FOLDER'];
+const OF_COMMANDS = ['SEATLOG_TARGET', 'SEATLOG_COMMAND', 'STAGE_FOLDER', 'BACKUP_FOLDER', 'SHOP_PROXY'];
 
 const isChosen = (name: string): boolean => CHOSEN_BY_LAUNCHER.some((pattern) => pattern.test(name));
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();

@@ -4,11 +4,13 @@ import { abortable } from '@seatlog/runtime';
 import { seconds } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { OperationError } from '../failures.ts';
+import { checkBackups } from './backup-checks.ts';
 import { checkCluster, type Finding } from './cluster-checks.ts';
 
 const NOTES = `
 With PUBLIC_SHOP=true or DATABASE_URL, it also runs the checks of a public shop, and tries
 the stores, the keys of the payment provider and the mail server. Give it the variables of all services.
+It visits a public shop at SHOP_URL, and checks the age of the daily backups in BACKUP_FOLDER.
 For that shop, or for the demo of these brokers, it names stuck work, dead letters and a lost database.
 It names each broker, store and service whose clock is off by more than 2 s.`;
 const MARKS = { ok: '✓', warning: '!', failed: '✗' } as const;
@@ -38,7 +40,10 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       const ofWork = await abortable(checkWork(context, isClusterHealthy), context.terminal.signal);
       const { checkClocks } = await import('./clock-checks.ts');
       const ofClocks = await abortable(checkClocks(context, isClusterHealthy), context.terminal.signal);
-      findings.push(...ofDatabase, ...ofWork, ...ofClocks);
+      const { checkAddress } = await import('./address-checks.ts');
+      const ofAddress = await abortable(checkAddress(context.terminal.env), context.terminal.signal);
+      const ofBackups = checkBackups(context.terminal.env['BACKUP_FOLDER'], Date.now());
+      findings.push(...ofDatabase, ...ofWork, ...ofClocks, ...ofAddress, ...ofBackups);
       const healthy = isHealthy(findings);
       const lines = findings.flatMap(({ status, message, hint }) => [
         `${MARKS[status]} ${message}`,
@@ -50,6 +55,8 @@ export function addDoctorCommand(program: CommandUnknownOpts, context: Context):
       if (!isHealthy(ofDatabase)) throw new OperationError('the database is lost', 'follow the hints above');
       if (!isHealthy(ofWork)) throw new OperationError('work of the shop is stuck', 'follow the hints above');
       if (!isHealthy(ofClocks)) throw new OperationError('a clock of the shop is wrong', 'follow the hints above');
+      if (!isHealthy(ofAddress)) throw new OperationError('buyers cannot reach the shop', 'follow the hints above');
+      if (!isHealthy(ofBackups)) throw new OperationError('the daily backups are failing', 'follow the hints above');
       if (!healthy) throw new OperationError('the shop is not ready for the public', 'follow the hints above');
     });
 }
