@@ -24,7 +24,7 @@ x-health: &health
   interval: 60s
   timeout: 30s
   retries: 3
-  start_period: 10m
+  start_period: 30m
   start_interval: 2s
 
 # Only `provision`, `broker-1` and `stage` build an image. Several builds of one tag would race, and give it different ids.
@@ -34,6 +34,10 @@ x-ticketing: &ticketing
   <<: *process
   image: seatlog-ticketing:0.15.0
   pull_policy: never
+  # A service with `volumes` of its own must repeat this one, or it cannot log in to the stores.
+  entrypoint: [bash, /app/with-passwords.sh]
+  volumes: [&passwords 'passwords:/var/lib/seatlog/passwords:ro']
+  networks: [default, stores]
   # A service limits its shutdown to 10 s.
   stop_grace_period: 15s
   # There are no CPU limits, because Docker rejects one above the number of cores.
@@ -84,6 +88,14 @@ x-broker-environment: &broker-environment
   KAFKA_BROKER_SESSION_TIMEOUT_MS: '5000'
   KAFKA_BROKER_HEARTBEAT_INTERVAL_MS: '1000'
   KAFKA_SEATLOG_HTTP_LISTENER: 0.0.0.0:9404
+
+# PostgreSQL and Redis generate their passwords at the first start.
+x-store: &store
+  init: true
+  restart: unless-stopped
+  entrypoint: [bash, /etc/seatlog/start-store.sh]
+  networks: [stores]
+  logging: *logging
 
 # To use a server of your own, set its variable and add its overlay from infra/own.
 x-stores: &stores
@@ -214,7 +226,7 @@ services:
       PEER_URLS: http://booking-api:8080
       CONSOLE_URL: http://localhost:${CONSOLE_PORT:-8081}
     ports: ['127.0.0.1:${BOOKING_API_PORT:-8080}:8080']
-    volumes: ['secrets:/var/lib/seatlog/secrets:ro']
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro', *passwords]
     depends_on:
       <<: *after-provision
       redis: { condition: service_healthy }
@@ -251,7 +263,7 @@ services:
       <<: [*environment, *payments, *of-fulfilment]
       REDIS_URL: *redis-url
       SHOP_URL: http://localhost:${BOOKING_API_PORT:-8080}
-    volumes: ['secrets:/var/lib/seatlog/secrets:ro']
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro', *passwords]
     depends_on:
       <<: *after-provision
       redis: { condition: service_healthy }
@@ -271,6 +283,8 @@ services:
       PAYMENT_SIMULATOR_PUBLIC_URL: http://localhost:${PAYMENT_SIMULATOR_PORT:-8084}
       PAYMENT_WEBHOOK_URL: http://booking-api:8080/webhooks/payments
     ports: ['127.0.0.1:${PAYMENT_SIMULATOR_PORT:-8084}:8080']
+    # It has a public page, and needs no store.
+    networks: [default]
     volumes: ['payment-data:/var/lib/seatlog/payments']
     depends_on:
       provision: { condition: service_completed_successfully }
@@ -314,7 +328,7 @@ services:
       PUBLIC_MAP_URL: http://localhost:${SEAT_MAP_PORT:-8082}
       BROKER_HTTP_URLS: http://broker-1:9404,http://broker-2:9404,http://broker-3:9404
     ports: ['127.0.0.1:${CONSOLE_PORT:-8081}:8080']
-    volumes: ['secrets:/var/lib/seatlog/secrets:ro']
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro', *passwords]
     depends_on:
       <<: *after-provision
       redis: { condition: service_healthy }
@@ -334,7 +348,7 @@ services:
       OPERATOR_SECRET:
       PAYMENT_SIMULATOR_SECRET:
       SEATLOG_LAB_DIR: /var/lib/seatlog/stage/lab
-    volumes: ['secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage']
+    volumes: ['secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage', *passwords]
     deploy: { resources: { limits: { memory: 3g, pids: 512 } } }
     healthcheck:
       <<: *health
@@ -357,7 +371,7 @@ services:
     pull_policy: never
     restart: 'no'
     # The entry point changes to the owner of this folder.
-    entrypoint: [node, --disable-warning=ExperimentalWarning, /app/infra/docker/seatlog.mjs]
+    entrypoint: [bash, /app/with-passwords.sh, node, --disable-warning=ExperimentalWarning, /app/infra/docker/seatlog.mjs]
     user: root
     cap_add: [DAC_OVERRIDE, SETGID, SETUID]
     working_dir: /checkout
@@ -365,7 +379,8 @@ services:
       <<: [*tools, *payments, *sale, *of-all]
       STAGE_URL: http://stage:8080
       SEATLOG_LAB_DIR: ${SEATLOG_LAB_DIR:-.data/lab}
-    volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage:ro']
+    volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage:ro', *passwords]
+    networks: [default, stores]
 
   # Runs once and creates the schema, the topics, the demo events and the secrets. Idempotent.
   # `docker compose logs provision` shows the links to the console and to the door.
@@ -397,6 +412,7 @@ services:
       # Compose refuses every command before it touches a container. The overlay replaces the entry.
       - ${SHOP_HOST:+SHOP_HOST-is-set-but-the-overlay-in-infra-public-is-missing.}secrets:/var/lib/seatlog/secrets
       - ./events:/var/lib/seatlog/events:ro
+      - *passwords
     depends_on: &after-stores
       broker-1: { condition: service_healthy }
       broker-2: { condition: service_healthy }
@@ -404,18 +420,32 @@ services:
       postgres: { condition: service_healthy }
       redis: { condition: service_healthy }
 
+  # Writes a backup into ./backups every day, and is unhealthy without a recent one. Only a public shop runs it.
+  backup:
+    <<: *ticketing
+    image: seatlog-tools:0.15.0
+    scale: 0
+    command: [node, --disable-warning=ExperimentalWarning, apps/cli/src/backup-service/main.ts, /backups]
+    # The program changes to the owner of the folder. The init process needs KILL to stop it then.
+    user: root
+    cap_add: [DAC_OVERRIDE, KILL, SETGID, SETUID]
+    environment: *environment
+    volumes: ['./backups:/backups', *passwords]
+    deploy: { resources: { limits: { memory: 1g, pids: 128 } } }
+    depends_on: *after-provision
+
   # Restores a backup on a new machine, before the first `up`. It starts only the stores, so nothing is on sale.
   # `up` leaves it out, so its build does not race with that of `stage`. See docs/recovery.md.
   restore:
     <<: *seatlog
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
-    entrypoint: [node, --disable-warning=ExperimentalWarning, /app/infra/docker/restore.mjs]
+    entrypoint: [bash, /app/with-passwords.sh, node, --disable-warning=ExperimentalWarning, /app/infra/docker/restore.mjs]
     environment:
       <<: *stores
       REDIS_URL: *redis-url
       TOKEN_SECRET:
       FORMER_TOKEN_SECRETS:
-    volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets']
+    volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets', *passwords]
     depends_on: *after-stores
 
   broker-1:
@@ -452,54 +482,59 @@ services:
       - 127.0.0.1:${BROKER_3_HTTP_PORT:-9406}:9404
     volumes: ['broker-3-data:/var/lib/seatlog/broker']
 
-  # It has no password and no published port. On Linux, users of this machine can still reach it at the container's address.
   postgres:
+    <<: *store
     image: postgres:18-bookworm
-    init: true
-    restart: unless-stopped
     # The timestamps let the control room measure when an order was confirmed. Each further API needs about ten connections.
     command: [postgres, -c, track_commit_timestamp=on, -c, max_connections=200]
     environment:
       POSTGRES_USER: seatlog
       POSTGRES_DB: seatlog
-      POSTGRES_HOST_AUTH_METHOD: trust
       POSTGRES_INITDB_ARGS: --locale=C.UTF-8 --encoding=UTF8
-    volumes: ['postgres-data:/var/lib/postgresql']
+    volumes:
+      - postgres-data:/var/lib/postgresql
+      - &own-password passwords:/var/lib/seatlog/passwords
+      - &start-store ./infra/docker/start-store.sh:/etc/seatlog/start-store.sh:ro
     shm_size: 128m
     deploy: { resources: { limits: { memory: 1g, pids: 512 } } }
     stop_grace_period: 60s
     # The workers wait for it many times in each batch.
     cpu_shares: 4096
-    logging: *logging
     healthcheck:
       <<: *health
-      # Over TCP, because the temporary server that initialises an empty volume listens only on its Unix socket.
-      test: [CMD, pg_isready, --timeout=25, --host=127.0.0.1, --username=seatlog, --dbname=seatlog]
+      # It logs in as a service does, because the password is set only when the server is ready.
+      test: [CMD-SHELL, 'PGPASSWORD=$$(cat /var/lib/seatlog/passwords/postgres) psql --host=127.0.0.1 --username=seatlog --command=""']
 
   # Seat locks must not be evicted. At the memory limit Redis rejects writes, before the kernel would kill it.
   redis:
+    <<: *store
     image: redis:7.4-bookworm
-    init: true
-    restart: unless-stopped
     command: [redis-server, --appendonly, 'yes', --appendfsync, always, --save, '', --maxmemory, 1gb, --maxmemory-policy, noeviction]
-    volumes: ['redis-data:/data']
+    volumes: ['redis-data:/data', *own-password, *start-store]
     deploy: { resources: { limits: { memory: 2g, pids: 128 } } }
     stop_grace_period: 30s
     # Three times the usual share, because each order waits for it.
     cpu_shares: 3072
-    logging: *logging
     healthcheck:
       <<: *health
-      test: [CMD-SHELL, 'test "$$(redis-cli ping)" = PONG']
+      test: [CMD-SHELL, 'test "$$(REDISCLI_AUTH=$$(cat /var/lib/seatlog/passwords/redis) redis-cli ping)" = PONG']
 
 # For infra/monitoring. It is declared here, so that an overlay for another Kafka can replace it.
 configs:
   monitored-brokers: { file: infra/monitoring/brokers.yml }
 
+networks:
+  default:
+  # For the stores, and for the services that use them. The machine has no address in it, so its users cannot reach them.
+  stores:
+    internal: true
+    driver_opts: { com.docker.network.bridge.inhibit_ipv4: 'true' }
+
 volumes:
   broker-1-data:
   broker-2-data:
   broker-3-data:
+  passwords:
   payment-data:
   postgres-data:
   redis-data:

@@ -61,7 +61,7 @@ RUN mkdir -p /clients/bin /clients/lib/postgresql \
 FROM base AS runtime
 ENV NODE_ENV=production
 RUN install --directory --owner=node --group=node /var/lib/seatlog/events /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets /var/lib/seatlog/stage
-COPY infra/docker/health-check.sh ./
+COPY infra/docker/health-check.sh infra/docker/with-passwords.sh ./
 USER node
 
 FROM runtime AS broker

@@ -27,6 +27,8 @@ services:
       - ./infra/monitoring/prometheus.yml:/etc/seatlog/prometheus.yml:ro
       - ./infra/kubernetes/monitoring/alerts.yaml:/etc/seatlog/alerts.yaml:ro
       - prometheus-data:/prometheus
+    # The brokers of a public shop are only in the second one.
+    networks: [default, stores]
     configs: [{ source: monitored-brokers, target: /etc/seatlog/brokers.yml }]
 
   grafana:

@@ -23,6 +23,10 @@ scrape_configs:
     dns_sd_configs:
       - { names: [booking-api], type: A, port: 8080 }
       - { names: [reservation-worker], type: A, port: 8080 }
+  # Only a public shop has this service. Otherwise its name has no address.
+  - job_name: seatlog-backup
+    dns_sd_configs:
+      - { names: [backup], type: A, port: 8080 }
   - job_name: seatlog-kafka
     # brokers.yml, or other-brokers.yml with an overlay for another Kafka.
     file_sd_configs:

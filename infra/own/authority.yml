@@ -21,4 +21,5 @@ services:
   stage: *trusting
   seatlog: *trusting
   provision: *trusting
+  backup: *trusting
   restore: *trusting

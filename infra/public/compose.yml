@@ -34,10 +34,20 @@ services:
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: '3' }
+    # Caddy listens on port 443 (1BB). `seatlog doctor` also checks its certificate.
+    healthcheck:
+      test: [CMD, grep, -qs, ':01BB 0*:0000 0A', /proc/net/tcp, /proc/net/tcp6]
+      interval: 60s
+      timeout: 30s
+      retries: 3
+      start_period: 30m
+      start_interval: 2s
     depends_on:
       booking-api: { condition: service_healthy }
 
-  # Only the proxy has ports. The API trusts the header with the buyer's address, and the brokers have no login.
+  backup: { scale: 1 }
+
+  # Only the proxy has ports, because the API trusts the header with the buyer's address.
   booking-api:
     ports: !reset []
     environment:
@@ -76,15 +86,19 @@ services:
 
   # There is no control room: the stage does not run, and the brokers and workers have no stagehand.
   stage: { scale: 0 }
+  # The brokers have no login, so they leave the network of the proxy.
   broker-1:
     command: !reset null
     ports: !reset []
+    networks: !override [stores]
   broker-2:
     command: !reset null
     ports: !reset []
+    networks: !override [stores]
   broker-3:
     command: !reset null
     ports: !reset []
+    networks: !override [stores]
   reservation-worker: { command: [node, --enable-source-maps, apps/reservation-worker/dist/main.js] }
 
   seatlog:
@@ -95,6 +109,8 @@ services:
       SEATLOG_LAB: !reset null
       STAGE_URL: !reset null
       STAGE_FOLDER: !reset null
+      BACKUP_FOLDER: backups
+      SHOP_PROXY: proxy
 
   provision:
     environment:

@@ -60,6 +60,11 @@ export class ComposeProject {
     return this.run(['down', '--volumes', '--remove-orphans']);
   }
 
+  /** Returns the password that a running store has generated. */
+  passwordOf(store: 'postgres' | 'redis'): Promise<string> {
+    return this.run(['exec', '-T', store, 'cat', `/var/lib/seatlog/passwords/${store}`]);
+  }
+
   seatlog(...args: readonly string[]): Promise<string> {
     return this.run(['run', '--rm', 'seatlog', ...args]);
   }

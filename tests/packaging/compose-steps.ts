@@ -1,14 +1,15 @@
 /** The steps of `npm run deployment -- check`. Each begins with a running project, and throws if it fails. */
 import { deepStrictEqual, match, ok, rejects } from 'node:assert';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseEnv } from 'node:util';
 import type { ControlRoom } from '@seatlog/contracts';
 import { query, until } from '@seatlog/local-stack';
 import { EVENT, orderOf, placeOrder, send, untilStatus } from '../compatibility/releases/shop-requests.ts';
 import { readCompose, repository } from '../repository/compose-file.ts';
-import { type ComposeProject, PROJECT } from './compose-project.ts';
+import { type ComposeProject, PROJECT, type Variables } from './compose-project.ts';
 import { sell } from './smoke-sale.ts';
 
 /** All buyers of the smoke sale have one address, and they do not queue. */
@@ -45,14 +46,51 @@ async function checkKept(project: ComposeProject, statusUrls: readonly string[])
   await project.seatlog('audit');
 }
 
-async function smokeSale(project: ComposeProject, folder: string): Promise<void> {
-  await project.up(SALE_VARIABLES);
-  ok(await sell(project.ports, folder), 'The smoke sale failed.');
+/** Returns the ports and the passwords of the stores. */
+async function accessTo(project: ComposeProject): Promise<Variables> {
+  const passwords = {
+    POSTGRES_PASSWORD: await project.passwordOf('postgres'),
+    REDIS_PASSWORD: await project.passwordOf('redis'),
+  };
+  return { ...project.ports, ...passwords };
 }
 
-async function countOrders(project: ComposeProject): Promise<number> {
-  const url = `postgres://seatlog@localhost:${project.ports['POSTGRES_PORT']}/seatlog`;
+async function smokeSale(project: ComposeProject, folder: string): Promise<void> {
+  await project.up(SALE_VARIABLES);
+  ok(await sell(await accessTo(project), folder), 'The smoke sale failed.');
+}
+
+async function countOrders(access: Variables): Promise<number> {
+  const url = `postgres://seatlog:${access['POSTGRES_PASSWORD']}@localhost:${access['POSTGRES_PORT']}/seatlog`;
   return (await query(url, 'SELECT 1 FROM orders')).rows.length;
+}
+
+async function checkLogins(project: ComposeProject): Promise<void> {
+  await rejects(countOrders({ ...project.ports, POSTGRES_PASSWORD: 'wrong' }), /password authentication failed/);
+  match(await project.run(['exec', '-T', 'redis', 'redis-cli', 'ping']), /NOAUTH/);
+}
+
+/** The backup goes into `folder`, so that it does not count as one of a shop in this checkout. */
+async function restoreDailyBackup(project: ComposeProject, folder: string): Promise<void> {
+  const variables = { TOKEN_SECRET: randomBytes(32).toString('hex') };
+  await project.up(variables);
+  const orders = await buy(project, 3);
+  await checkLogins(project);
+  const overlay = join(folder, 'backup.json');
+  writeFileSync(overlay, JSON.stringify({ services: { backup: { scale: 1, volumes: [`${folder}:/backups`] } } }));
+  project.overlays = [overlay];
+  try {
+    await project.up(variables);
+  } finally {
+    project.overlays = [];
+  }
+  const [file = ''] = globSync(join(folder, 'daily-*.dump'));
+  deepStrictEqual([statSync(file).mode & 0o777, statSync(file).uid], [0o600, statSync(folder).uid]);
+  await project.wipe();
+  await project.run(['run', '--rm', 'restore', relative(repository, file), '--yes'], variables);
+  await project.up(variables);
+  for (const url of orders) await untilStatus(url, 'CONFIRMED');
+  await buy(project, 1);
 }
 
 /** Starts a server beside the project, in its network and on the port that the project would publish. */
@@ -63,6 +101,7 @@ function startOwnServer(project: ComposeProject, service: 'postgres' | 'redis', 
     `--name=${name}`,
     `--network=${PROJECT}_default`,
     `--publish=127.0.0.1:${project.ports[`${service.toUpperCase()}_PORT`]}:${port}`,
+    '--env=POSTGRES_HOST_AUTH_METHOD=trust',
     ...Object.entries(environment).map(([variable, value]) => `--env=${variable}=${value}`),
   ];
   execFileSync('docker', ['run', '--detach', ...options, image]);
@@ -82,7 +121,7 @@ async function sellOnOwnServers(project: ComposeProject, folder: string): Promis
   try {
     await project.up(variables);
     ok(await sell(project.ports, folder), 'The smoke sale failed.');
-    ok((await countOrders(project)) > 0, 'The orders are not in the database outside the project.');
+    ok((await countOrders(project.ports)) > 0, 'The orders are not in the database outside the project.');
     await project.run(['run', '--rm', 'seatlog', 'audit'], variables);
     deepStrictEqual((await project.run(['ps', '--all', '--quiet', 'postgres', 'redis'], variables)).trim(), '');
   } finally {
@@ -216,7 +255,13 @@ export const STEPS: Readonly<Record<string, Step>> = {
       await project.up();
       await project.seatlog('features', 'upgrade');
       await checkKept(project, orders);
+      await checkLogins(project);
     },
+  },
+  backup: {
+    description: 'the daily backup of a public shop, and its restore onto empty volumes',
+    startsAnew: true,
+    run: restoreDailyBackup,
   },
   own: {
     description: 'the smoke sale with PostgreSQL and Redis outside the project',
@@ -229,14 +274,15 @@ export const STEPS: Readonly<Record<string, Step>> = {
     async run(project, folder) {
       project.overlays = ['infra/kafka/compose.yml'];
       await project.up(SALE_VARIABLES);
+      const access = await accessTo(project);
       const kill = async (): Promise<number> => {
-        await until('the sale has begun', async () => (await countOrders(project)) > 0);
+        await until('the sale has begun', async () => (await countOrders(access)) > 0);
         await project.run(['kill', 'broker-2']);
-        return countOrders(project);
+        return countOrders(access);
       };
-      const [isSold, ordersAtKill] = await Promise.all([sell(project.ports, folder), kill()]);
+      const [isSold, ordersAtKill] = await Promise.all([sell(access, folder), kill()]);
       ok(isSold, 'The smoke sale failed.');
-      ok((await countOrders(project)) > ordersAtKill, 'The sale was over before the broker was killed.');
+      ok((await countOrders(access)) > ordersAtKill, 'The sale was over before the broker was killed.');
       const topic = await send(`${project.urlOf('CONSOLE_PORT')}/api/topics/reservation-events/configs`);
       deepStrictEqual(topic.status, 200, 'The console does not see the cluster.');
     },

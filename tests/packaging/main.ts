@@ -17,7 +17,8 @@ ${Object.entries(STEPS)
   .map(([name, { description }]) => `             ${name.padEnd(9)}${description}`)
   .join('\n')}
   sell     run the smoke sale on a new, running Compose project, which needs empty volumes, the overlay
-           infra/docker/published-stores.yml, and WAITING_ROOM=off MAX_HELD_SEATS_PER_ADDRESS=0 MAX_SEATS_PER_SESSION=0
+           infra/docker/published-stores.yml, and WAITING_ROOM=off MAX_HELD_SEATS_PER_ADDRESS=0 MAX_SEATS_PER_SESSION=0;
+           set POSTGRES_PASSWORD and REDIS_PASSWORD as that overlay says
   kubernetes
            start infra/kubernetes/trial in a new namespace of this context, buy seats, upgrade it under load, audit it,
            and delete the namespace; the cluster needs the images of this checkout and seven volumes

@@ -27,12 +27,14 @@ export interface Service {
   readonly build?: { readonly context: string; readonly dockerfile: string; readonly target: string };
   readonly profiles?: readonly string[];
   readonly pull_policy?: string;
+  readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
   /** Null: taken from the environment of Docker Compose, if it is set there. */
   readonly environment?: Readonly<Record<string, string | null>>;
   readonly env_file?: string;
   readonly ports?: readonly string[];
   readonly volumes?: readonly string[];
+  readonly networks?: readonly string[];
   readonly restart?: string;
   readonly scale?: number;
   readonly init?: boolean;
@@ -45,6 +47,7 @@ export interface Service {
 export interface ComposeFile {
   readonly services: Readonly<Record<string, Service>>;
   readonly configs?: Readonly<Record<string, { readonly file: string }>>;
+  readonly networks?: Readonly<Record<string, unknown>>;
   readonly volumes?: Readonly<Record<string, unknown>>;
 }
 

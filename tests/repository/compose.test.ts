@@ -225,9 +225,22 @@ describe('dependencies between services', () => {
     }
   });
 
+  it('gives every client of the stores their network and their passwords', () => {
+    const clients = servicesOf(compose).filter(([, { environment }]) => environment?.['DATABASE_URL'] !== undefined);
+    expect(clients.length).toBeGreaterThan(10);
+    for (const [name, { entrypoint, networks, volumes }] of clients) {
+      expect([name, entrypoint?.slice(0, 2), networks, volumes]).toEqual([
+        name,
+        ['bash', '/app/with-passwords.sh'],
+        ['default', 'stores'],
+        expect.arrayContaining(['passwords:/var/lib/seatlog/passwords:ro']),
+      ]);
+    }
+  });
+
   it('declares exactly the volumes that it mounts', () => {
     const mounted = services.flatMap(([, one]) => one.volumes ?? []).map((text) => parseMount(text).volume);
-    expect([...new Set(mounted)].filter((volume) => volume !== './events').toSorted()).toEqual(
+    expect([...new Set(mounted)].filter((volume) => !volume.startsWith('./')).toSorted()).toEqual(
       Object.keys(compose.volumes ?? {}).toSorted(),
     );
   });
@@ -244,10 +257,10 @@ describe('a service', () => {
     for (const [name, one] of servicesOf(readCompose(file))) {
       expect(one).not.toHaveProperty('ulimits');
       if (one.healthcheck?.test === undefined) continue;
-      expect(one.healthcheck.test.join(' ')).toMatch(/^CMD (bash|pg_isready) |^CMD-SHELL test "\$\(redis-cli /);
+      expect(one.healthcheck.test.join(' ')).toMatch(/^CMD bash |^CMD-SHELL .* (psql|redis-cli) /);
       // An overlay is merged into the service.
       const { timeout, retries, start_period } = { ...service(name).healthcheck, ...one.healthcheck };
-      expect([name, timeout, retries, start_period]).toEqual([name, '30s', 3, '10m']);
+      expect([name, timeout, retries, start_period]).toEqual([name, '30s', 3, '30m']);
     }
   });
 

@@ -115,7 +115,9 @@ describe('the images', () => {
     const createdFolders = commands
       .filter((command) => command.startsWith('install --directory --owner=node'))
       .join(' ');
-    const folders = (service.volumes ?? []).map((text) => parseMount(text).folder);
+    // The stores own the passwords, and the operator the backups.
+    const mounts = (service.volumes ?? []).map(parseMount);
+    const folders = mounts.flatMap(({ volume, folder }) => (['passwords', './backups'].includes(volume) ? [] : folder));
     expect(folders.filter((folder) => !createdFolders.split(' ').includes(folder))).toEqual([]);
   });
 

@@ -64,6 +64,29 @@ describe('the public overlay', () => {
     expect(namesWith(project, /"ports":\["/)).toEqual([]);
   });
 
+  it('E14: keeps the stores and brokers in a network without the proxy, the simulator, Grafana and the machine', () => {
+    const { proxy } = readCompose('infra/public/compose.yml', OVERLAY_VARIABLES).services;
+    const { grafana, prometheus } = readCompose('infra/monitoring/compose.yml').services;
+    for (const name of ['postgres', 'redis', 'broker-1', 'broker-2', 'broker-3'])
+      expect(project[name]).toHaveProperty('networks', ['stores']);
+    // Without the tag, Compose would keep the default network too.
+    expect(readText('infra/public/compose.yml').match(/networks: !override/g)).toHaveLength(3);
+    for (const service of [proxy, grafana, project['payment-simulator']] as Service[]) {
+      expect(service.networks ?? ['default']).toEqual(['default']);
+      expect(service.volumes?.join()).not.toContain('passwords');
+    }
+    expect(prometheus?.networks).toContain('stores');
+    expect(readCompose('docker-compose.yml').networks?.['stores']).toEqual({
+      internal: true,
+      driver_opts: { 'com.docker.network.bridge.inhibit_ipv4': 'true' },
+    });
+  });
+
+  it('E14: takes daily backups into the folder that doctor checks', () => {
+    expect(project['backup']).toMatchObject({ scale: 1, volumes: expect.arrayContaining(['./backups:/backups']) });
+    expect(project['seatlog']).toMatchObject({ environment: { BACKUP_FOLDER: 'backups', SHOP_PROXY: 'proxy' } });
+  });
+
   it('E14: Compose refuses SHOP_HOST without it, because a volume is then not declared', () => {
     const base = readCompose('docker-compose.yml', { SHOP_HOST: OVERLAY_VARIABLES.SHOP_HOST });
     const guard = parseMount(base.services['provision']?.volumes?.[0] ?? '');

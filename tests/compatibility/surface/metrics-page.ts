@@ -20,7 +20,7 @@ export class MetricDescriptions {
       return [`## ${source}`, ...table(['metric', 'type', 'meaning'], rows)];
     });
     const introduction =
-      "Each process serves these at `/metrics`, in Prometheus's format. The services add the label `service`, and the usual\n`nodejs_*` and `process_*` metrics. [Monitoring](../deployment.md#monitoring) has dashboards and alerts for them.";
+      "Each process serves these at `/metrics`, in Prometheus's format. The services add the label `service`, and the usual\n`nodejs_*` and `process_*` metrics. [Monitoring](../deployment.md#monitoring) has dashboards and alerts for them.\nThe service `backup` of Compose has only `seatlog_backup_timestamp_seconds`, the time of the latest daily backup.";
     return page('Metrics', [introduction, ...sections]);
   }
 }
