@@ -116,7 +116,7 @@ export const configurationSchema = z
     PUBLIC_SHOP: field.boolean
       .default(false)
       .describe(
-        "Sets limits, requires sessions, redirects plain HTTP, and refuses to start with simulated payments for a real event, the demo's events or lab controls.",
+        "Sets limits, requires sessions, redirects plain HTTP, refuses to start with lab controls, and withholds the demo's events and real events with simulated payments.",
       ),
     SEATLOG_LAB: field.boolean
       .default(false)
@@ -186,7 +186,9 @@ export const configurationSchema = z
     PAGES_FOLDER: field.path
       .default(fileURLToPath(new URL('../../web/dist/shop', import.meta.url)))
       .describe('Folder with the built pages of the shop.'),
-    SHOP_URL: field.baseUrl.optional().describe('A public shop redirects plain HTTP to the port of this HTTPS address.'),
+    SHOP_URL: field.baseUrl
+      .optional()
+      .describe('A public shop redirects plain HTTP to the port of this HTTPS address.'),
     MAP_URL: field.baseUrl.default('http://localhost:8082').describe('Address of the seat projector for browsers.'),
     SEAT_PROJECTOR_URL: field.baseUrl
       .optional()

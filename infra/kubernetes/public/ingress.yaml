@@ -5,6 +5,7 @@ metadata:
   name: shop
   labels: { app.kubernetes.io/name: shop, app.kubernetes.io/part-of: seatlog }
   # The links to tickets have their token in the path, so the controller must not log requests.
+  # ingress-nginx also needs `error-log-path: /dev/null` in its ConfigMap.
   annotations:
     nginx.ingress.kubernetes.io/enable-access-log: 'false'
     traefik.ingress.kubernetes.io/router.observability.accesslogs: 'false'
