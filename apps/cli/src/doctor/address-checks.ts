@@ -43,7 +43,9 @@ export async function checkAddress(env: Terminal['env'], visit: Visit = visitSho
   const atProxy = SHOP_PROXY === undefined ? null : await visit(url, SHOP_PROXY);
   if (atProxy !== null) {
     const hint = `read \`docker compose logs proxy\`; for a certificate, ${url.hostname} must point at this machine, with the ports 80 and 443 open`;
-    return [{ status: 'failed', message: `the proxy does not serve ${SHOP_URL}: ${atProxy.reason}`, hint }];
+    // Docker knows only the names of running containers.
+    const reason = /^(ENOTFOUND|EAI_AGAIN)$/.test(atProxy.code) ? 'it is not running' : atProxy.reason;
+    return [{ status: 'failed', message: `the proxy does not serve ${SHOP_URL}: ${reason}`, hint }];
   }
   const hasProxy = SHOP_PROXY !== undefined;
   // In a container, such a name leads to the container itself, or nowhere.
