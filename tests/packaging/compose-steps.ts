@@ -3,7 +3,7 @@ import { deepStrictEqual, match, ok, rejects } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import type { ControlRoom } from '@seatlog/contracts';
 import { query, until } from '@seatlog/local-stack';
@@ -213,7 +213,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
       );
       const { report, check } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as Record<string, string>;
       deepStrictEqual(check, 'full');
-      ok(existsSync(join(repository, relative('/checkout', report ?? ''))), `${report} is not in the checkout.`);
+      ok(existsSync(join(repository, relative('/checkout', resolve('/checkout', report ?? '')))), `${report} is not in the checkout.`);
       const backup = join(results, 'seatlog.dump');
       await project.seatlog('backup', backup);
       match(await project.seatlog('restore', backup, '--yes', '--save-to', results), /^Restored .*no violations/ms);
