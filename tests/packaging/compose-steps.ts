@@ -213,7 +213,10 @@ export const STEPS: Readonly<Record<string, Step>> = {
       );
       const { report, check } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as Record<string, string>;
       deepStrictEqual(check, 'full');
-      ok(existsSync(join(repository, relative('/checkout', resolve('/checkout', report ?? '')))), `${report} is not in the checkout.`);
+      ok(
+        existsSync(join(repository, relative('/checkout', resolve('/checkout', report ?? '')))),
+        `${report} is not in the checkout.`,
+      );
       const backup = join(results, 'seatlog.dump');
       await project.seatlog('backup', backup);
       match(await project.seatlog('restore', backup, '--yes', '--save-to', results), /^Restored .*no violations/ms);

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runCommand } from '@seatlog/local-stack/command';
 import { backoffMs } from '@seatlog/runtime';
 import { becomeOwnerOf } from '../become-owner.ts';
-import { type DailyBackup, isBackupDue, listDailyBackups, MAX_BACKUP_AGE_MS } from '../recovery/daily-backups.ts';
+import { type DailyBackup, isBackupDue, listDailyBackups, MAX_BACKUP_AGE_MS } from '../daily-backups.ts';
 
 const CHECK_INTERVAL_MS = 60_000;
 const FIRST_RETRY_MS = 10_000;

@@ -1,6 +1,6 @@
 /** The part of `seatlog doctor` about the daily backups. */
 import { errorMessage, type FileSystem, nodeFileSystem } from '@seatlog/runtime';
-import { listDailyBackups, MAX_BACKUP_AGE_MS } from '../recovery/daily-backups.ts';
+import { listDailyBackups, MAX_BACKUP_AGE_MS } from '../daily-backups.ts';
 import type { Finding } from './cluster-checks.ts';
 import { checkSpace } from './disk-space.ts';
 

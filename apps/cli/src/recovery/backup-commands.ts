@@ -3,7 +3,7 @@ import { HARMS } from '@seatlog/recovery/harms';
 import { abortable } from '@seatlog/runtime';
 import { commaSeparated } from '../arguments.ts';
 import type { Context } from '../context.ts';
-import { KEPT_BACKUPS } from './daily-backups.ts';
+import { KEPT_BACKUPS } from '../daily-backups.ts';
 
 const DATABASE = `Without --data, it uses the database in DATABASE_URL, else the running demo.`;
 

@@ -4,7 +4,7 @@ import { checkExternalServices } from '@seatlog/ticketing-stack';
 import type { Context } from '../context.ts';
 import { UsageError } from '../failures.ts';
 import { findShop, type Shop } from '../shop-database.ts';
-import { deleteOldBackups, deleteUnfinishedBackups } from './daily-backups.ts';
+import { deleteOldBackups, deleteUnfinishedBackups } from '../daily-backups.ts';
 import { abridged } from './plan-text.ts';
 import { whereSecretIs } from './shop-secrets.ts';
 
