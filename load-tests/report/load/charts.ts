@@ -2,13 +2,13 @@
 import * as Plot from '@observablehq/plot';
 import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { formatMs, optional } from '../labels.ts';
-import { type Content, foldedTable, html, section } from '../markup.ts';
+import { formatMs } from '../labels.ts';
+import { type Content, html, section } from '../markup.ts';
 import { colour, panels, plot } from '../plot.ts';
 import { waterfalls } from '../stage-charts.ts';
 import type { LoadResult } from './result.ts';
 import type { Second, TestResult } from './test-result.ts';
-import { type Line, momentsOf, type Reader, timeChart } from './time-chart.ts';
+import { type Line, type Reader, timeChart } from './time-chart.ts';
 
 /** Names the question and the test of a chart, because their files share a folder. */
 export type Scope = readonly string[];
@@ -61,7 +61,7 @@ export function ticketChart(result: LoadResult, scope: Scope): Content {
       : 'The longest wait of the orders that were confirmed in each second.',
     comparison && 'A value with ✓ met all limits.',
     seconds.some(({ failedBuyers, lostBuyers }) => failedBuyers || lostBuyers) &&
-      'At a cross, buyers got no ticket, and the line shows the slowest of the others.',
+      'At a cross, buyers got no ticket. If the p99 falls on them, the line shows the slowest ticket.',
   ]
     .filter(Boolean)
     .join(' ');
@@ -108,17 +108,6 @@ const CHARTS: readonly { title: string; isTime?: true; series: Readonly<Record<s
   { title: 'Backlog', series: { 'orders without a decision': ({ backlog }) => backlog } },
 ];
 
-const COLUMNS: Readonly<Record<string, Reader>> = {
-  second: ({ second }) => second,
-  buyers: ({ offered }) => offered,
-  accepted: ({ acked }) => acked,
-  confirmed: ({ confirmed }) => confirmed,
-  ...WITHOUT_TICKET,
-  'response p99 in ms': ({ p99Ms }) => p99Ms,
-  'ticket in ms': timeToTicket,
-  backlog: ({ backlog }) => backlog,
-};
-
 export function chartsOfTest({ seconds, faults }: TestResult, scope: Scope): Content {
   if (seconds.length < 2) return null;
   const charts = CHARTS.flatMap(({ title, isTime = false, series }) => {
@@ -127,16 +116,9 @@ export function chartsOfTest({ seconds, faults }: TestResult, scope: Scope): Con
       ? timeChart({ title, scope, note: '', isTime, lines, faults })
       : [];
   });
-  const rows = momentsOf(seconds)
-    .flatMap((moment) => moment.slice(0, 1))
-    .map((second) => Object.values(COLUMNS).map((read) => optional(read(second))));
   const guide =
     'A line has a gap where nothing was measured. The backlog is counted once a second, so its peak can be higher.';
-  return section(
-    { title: 'Second by second', guide, isWide: true },
-    html`<div class="panels">${charts}</div>`,
-    foldedTable('Table of the seconds', [Object.keys(COLUMNS), ...rows]),
-  );
+  return section({ title: 'Second by second', guide, isWide: true }, html`<div class="panels">${charts}</div>`);
 }
 
 export function stageCharts({ stages }: TestResult, scope: Scope): Content {

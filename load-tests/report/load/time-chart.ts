@@ -37,32 +37,59 @@ export interface TimeChart {
   readonly marked?: Readonly<Record<string, Reader>>;
 }
 
-/** Divides a long test into fewer moments than it has seconds. */
-export function momentsOf(seconds: readonly Second[], end = seconds.length): (readonly Second[])[] {
-  const size = Math.ceil(end / MAX_MOMENTS);
-  return Array.from({ length: Math.ceil(end / size) }, (_, index) => seconds.slice(index * size, (index + 1) * size));
+/** A line by moment. A moment is a second, or `size` seconds in a long test. */
+interface Series {
+  readonly name: string;
+  /** The highest of each moment, so that a long test hides no peak. NaN if nothing was measured. */
+  readonly values: readonly number[];
+  readonly marked: readonly { readonly label: string; readonly counts: readonly number[] }[];
 }
 
-/** The highest value stands for a moment, so that a long test hides no peak. NaN if nothing was measured. */
-function highest(moment: readonly Second[], read: Reader): number {
-  const values = moment.flatMap((second) => read(second) ?? []);
-  return values.length === 0 ? NaN : Math.max(...values);
+function seriesOf({ lines: all, marked = {} }: TimeChart, moments: number, size: number): Series[] {
+  return all.map(({ name, seconds, read }) => {
+    const byMoment = (reader: Reader): number[][] =>
+      Array.from({ length: moments }, (_, index) =>
+        seconds.slice(index * size, (index + 1) * size).flatMap((second) => reader(second) ?? []),
+      );
+    return {
+      name,
+      values: byMoment(read).map((values) => (values.length === 0 ? NaN : Math.max(...values))),
+      marked: Object.entries(marked).map(([label, count]) => ({ label, counts: byMoment(count).map(sum) })),
+    };
+  });
 }
 
 export function timeChart(chart: TimeChart): Markup {
-  const { title, scope, note, isTime, limits = [], marked = {} } = chart;
   const length = Math.max(...chart.lines.map(({ seconds }) => seconds.length));
   const size = Math.ceil(length / MAX_MOMENTS);
-  const middles = momentsOf([], length).map((_, index) => (index + 0.5) * size);
-  const end = middles.length * size;
-  const series = chart.lines.map(({ name, seconds, read }, index) => {
-    const moments = momentsOf(seconds, length);
-    const counts = Object.entries(marked).map(([label, count]) => {
-      return { label, index, counts: moments.map((moment) => sum(moment.map((second) => count(second) ?? 0))) };
+  const moments = Math.ceil(length / size);
+  const series = seriesOf(chart, moments, size);
+  const format = (value = NaN): string => (Number.isNaN(value) ? '–' : (chart.isTime ? formatMs : formatNumber)(value));
+  const columns = Array.from({ length: moments }, (_, moment) => {
+    const [from, to] = [moment * size, (moment + 1) * size];
+    const figures = series.map(({ name, values, marked }, index) => {
+      const others = marked.map(({ label, counts }) => (counts[moment] ? `, ${counts[moment]} ${label}` : ''));
+      return html`<br>${glyph(index)} ${name}: <b>${format(values[moment])}</b><b class="bad">${others}</b>`;
     });
-    return { name, values: moments.map((moment) => highest(moment, read)), counts };
+    const now = chart.faults.filter(({ fromMs, toMs }) => fromMs < 1000 * to && (toMs ?? fromMs) >= 1000 * from);
+    const faults = [...new Set(now.map(({ label }) => label))].map(
+      (text) => html`<br><span class="bad">${text}</span>`,
+    );
+    return html`<div tabindex="-1"><p class="${moment < moments / 2 && 'right'}">${from} to ${to} s${figures}${faults}</p></div>`;
   });
-  const crosses = series.flatMap(({ counts }) => counts).filter(({ counts }) => sum(counts) > 0);
+  const percent = (margin: number): string => `${((100 * margin) / WIDTH).toFixed(1)}%`;
+  return html`<figure><figcaption><b>${chart.title}</b>${legend(series.map(({ name }) => name))}</figcaption>
+    <div class="pointable">${pictureOf(chart, series, moments * size, size)}
+    <div class="moments" style="inset:0 ${percent(FRAME.right)} 0 ${percent(FRAME.left)}">${columns}</div></div>
+    <small>${chart.note}</small></figure>`;
+}
+
+function pictureOf(chart: TimeChart, series: readonly Series[], end: number, size: number): Markup {
+  const { title, scope, note, isTime, limits = [] } = chart;
+  const middleOf = (moment: number): number => (moment + 0.5) * size;
+  const crosses = series.flatMap(({ marked }, index) =>
+    marked.flatMap(({ label, counts }) => (sum(counts) > 0 ? { label, counts, index } : [])),
+  );
   const faults = chart.faults.filter(({ fromMs }) => fromMs <= 1000 * end);
   const labels = [...Map.groupBy(faults, ({ label }) => label).values()];
   const rows = labels.length + crosses.length;
@@ -71,13 +98,13 @@ export function timeChart(chart: TimeChart): Markup {
     ...labels.flatMap((same, row) => faultMarks(same, end, above(row))),
     ...crosses.flatMap(({ label, index, counts }, row) => {
       const dy = above(labels.length + row);
-      const seconds = middles.filter((_, moment) => counts[moment]);
+      const seconds = counts.flatMap((count, moment) => (count > 0 ? middleOf(moment) : []));
       return [
         Plot.text([label], { frameAnchor: 'top-left', textAnchor: 'end', dx: -7, dy, fill: BAD, fontWeight: 700 }),
         Plot.dotX(seconds, { frameAnchor: 'top', dy: dy + 4, symbol: 'times', r: 3, stroke: colour(index) }),
       ];
     }),
-    ...lines(series.map(({ values }) => middles.map((at, moment) => [at, values[moment] ?? NaN]))),
+    ...lines(series.map(({ values }) => values.map((value, moment) => [middleOf(moment), value]))),
     ...limits.flatMap(({ label, values }) => [
       Plot.ruleY(values, { stroke: 'var(--ink)', strokeDasharray: '5 3' }),
       Plot.textY([Math.max(...values)], {
@@ -96,8 +123,7 @@ export function timeChart(chart: TimeChart): Markup {
     ...limits.flatMap(({ values }) => values.map((value) => 1.15 * value)),
   );
   const marginTop = 8 - above(0);
-  const names = series.map(({ name }) => name);
-  const picture = plot(
+  return plot(
     [title, ...scope].join(', '),
     {
       height: marginTop + FRAME.height + FRAME.bottom,
@@ -109,28 +135,9 @@ export function timeChart(chart: TimeChart): Markup {
       y: { domain: [0, max], tickFormat: isTime ? formatMs : formatTick, label: null },
       marks,
     },
-    names,
+    series.map(({ name }) => name),
     note,
   );
-  const tips = middles.map((_, moment) => {
-    const [from, to] = [moment * size, (moment + 1) * size];
-    const figures = series.map(({ name, values, counts }, index) => {
-      const value = values[moment] ?? NaN;
-      const others = counts.map(({ label, counts: all }) =>
-        all[moment] ? `, ${formatNumber(all[moment])} ${label}` : '',
-      );
-      return html`<br>${glyph(index)} ${name}: <b>${Number.isNaN(value) ? '–' : (isTime ? formatMs : formatNumber)(value)}</b><b class="bad">${others}</b>`;
-    });
-    const now = faults.filter(({ fromMs, toMs }) => fromMs < 1000 * to && (toMs ?? fromMs) >= 1000 * from);
-    const events = [...new Set(now.map(({ label }) => label))].map(
-      (label) => html`<br><span class="bad">${label}</span>`,
-    );
-    return html`<div tabindex="-1"><p class="${from < end / 2 && 'right'}">${from} to ${to} s${figures}${events}</p></div>`;
-  });
-  const percent = (margin: number): string => `${((100 * margin) / WIDTH).toFixed(1)}%`;
-  return html`<figure><figcaption><b>${title}</b>${legend(names)}</figcaption>
-    <div class="pointable">${picture}<div class="moments" style="inset:0 ${percent(FRAME.right)} 0 ${percent(FRAME.left)}">${tips}</div></div>
-    <small>${note}</small></figure>`;
 }
 
 /** The faults with one label, which is drawn `dy` above the frame. The tests of a list each have such a fault. */

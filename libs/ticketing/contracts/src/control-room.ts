@@ -95,8 +95,6 @@ export interface OrderStage {
 /** Where the orders of the last seconds spent their time. */
 export interface LiveVerdict {
   readonly stages: readonly OrderStage[];
-  readonly text?: string;
-  readonly isBehind?: boolean;
 }
 
 export interface SpikeSecond {
