@@ -11,7 +11,7 @@ import { readRunningStack } from '@seatlog/ticketing-stack';
 import type { ControlRoom, Sale } from '@seatlog/contracts';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Command, isolateLab, runCommand } from '../command.ts';
+import { Command, isolateLab } from '../command.ts';
 import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
 
@@ -43,6 +43,7 @@ async function followWaitingOrders(page: Page) {
   await phone.close();
   await page.getByRole('heading', { name: /the shop accepts [1-9]\d*, the workers confirm 0/ }).waitFor();
   await page.getByRole('row', { name: /^waiting in the partition/ }).waitFor();
+  await page.getByText(/^Peak backlog: \d+ orders. Waiting now/).waitFor();
   await click('Stop the spike');
   await page.getByText(/\d+ orders are waiting in the log for a worker. None is lost./).waitFor();
   await click('Resume reservation-worker');
@@ -54,18 +55,6 @@ async function followWaitingOrders(page: Page) {
 
 describe('the control room', { tags: 'chromium' }, () => {
   useBrowser();
-
-  if (UPDATES_PICTURES)
-    it('shows the stages of a sale with a hot key in its report', async () => {
-      isolateLab();
-      const line =
-        'load --rate 30 --seconds 6 --work-per-seat 100ms --workers 4 --partitions 12 --key event --mix pairs=0 --no-build --json';
-      const { report } = (await runCommand('apps/cli/src/main.ts', line.split(' '))).parseResult() as {
-        report: string;
-      };
-      const page = await openPage(`file://${report}`, { viewport: { width: 1440, height: 1000 } });
-      await page.screenshot({ path: join(PICTURES, 'stages.png') });
-    });
 
   it('L10, L11, L13, L24, L25: guided experiments show what the log does, and that a killed leader loses orders with acks=1 and none with acks=all', async () => {
     const data = join(isolateLab(), 'data');
