@@ -17,6 +17,8 @@ const SETTLE_MS = 2000;
 const WINDOW_MS = { confirmed: 12_000, response: 8000, added: 8000, lost: 0 } as const;
 /** After a stall, the orders that have waited need this long at most to get their responses. */
 const RECOVERY_MS = 5000;
+/** From the hold on, requests can fail for this long: until the election has ended, and their own time is up. */
+const FAILOVER_MS = 14_000;
 const PATIENCE_MS = 60_000;
 const POLL_MS = 200;
 /** From this busy share of the cores on, processes wait for a core, which theory leaves out. */
@@ -132,7 +134,9 @@ export class ExperimentRun {
       ({ tickets }) => (tickets.at(-1)?.at ?? 0) >= countedAt && placedBetween(from, to) !== null,
     );
     const orders = placedBetween(from, to) ?? [];
-    const failed = this.#failedBetween(from, Math.max(to, countedAt));
+    // A request of this period can fail after it, when those of later buyers fail too.
+    const missing = Math.max(0, Math.round((this.#plan.rate * (to - from)) / 1000) - orders.length);
+    const failed = Math.min(missing, this.#failedBetween(from, Date.now()));
     if (orders.length <= failed)
       throw new Error(`The shop accepted ${orders.length} orders, and ${failed} buyers failed.`);
     // A buyer who has failed counts as slower than any other.
@@ -200,7 +204,10 @@ export class ExperimentRun {
     const lostOf = ({ marks }: StagedSale): number | null => marks.find(({ id }) => id === markId)?.lost ?? null;
     this.#begin(index, markId);
     this.#note('A follower takes over, and the accepted orders are compared with its log…');
-    const sale = await this.#until('The log could not be read', (current) => lostOf(current) !== null);
+    const sale = await this.#until(
+      'The log could not be read',
+      (current) => lostOf(current) !== null && (current.seconds.at(-1)?.at ?? 0) >= heldAt + FAILOVER_MS,
+    );
     const endedAt = Date.now();
     this.#setResult(index, lostOf(sale) ?? 0, { endedAt, failed: this.#failedBetween(heldAt, endedAt), replicas });
   }

@@ -47,12 +47,13 @@ export function backlogOf({ spike, tickets }: Pick<ControlRoom, 'spike' | 'ticke
   if (spike === null) return 'Set a work per seat and start a spike to see what partitions and workers do.';
   const own = tickets.filter(({ at }) => at > spike.startedAt);
   const orders = Math.max(0, ...own.map(({ backlog }) => backlog));
-  const [peak, ...later] = own.slice(own.findLastIndex(({ backlog }) => backlog === orders));
+  const [peak, ...later] = own.slice(own.findIndex(({ backlog }) => backlog === orders));
   if (peak === undefined || orders === 0) return 'No backlog so far.';
   const text = `Peak backlog: ${countOf(orders, 'order')}.`;
   const drained = [peak, ...later].find((second) => !isQueueing(second));
-  if (drained === peak) return `${text} They were the work in progress.`;
-  if (drained !== undefined) return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
+  if (drained === peak && later.length > 0) return `${text} They were the work in progress.`;
+  if (drained !== undefined && drained !== peak)
+    return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
   return `${text} Waiting now: ${formatNumber((later.at(-1) ?? peak).backlog)}.`;
 }
 
