@@ -1,6 +1,7 @@
 /** Shows the events of a run: one line per attempt, and in a terminal also status lines that are redrawn. */
 import { formatNumber, type LabEvent } from '@seatlog/load-tests';
-import { cellText, formatDuration } from './plan-text.ts';
+import { formatDuration, joined, secondText } from '../load/progress-text.ts';
+import { cellText } from './plan-text.ts';
 
 const ERASE_PREVIOUS_LINE = '\u001B[1A\u001B[2K';
 const DEFAULT_COLUMNS = 80;
@@ -77,42 +78,6 @@ export class LiveView {
         return null;
     }
   }
-}
-
-const joined = (parts: readonly (string | false)[]): string => parts.filter((part) => part !== false).join('  ');
-
-export function secondText({
-  second,
-  offered,
-  acked,
-  delivered,
-  backlog,
-  lag,
-  p99Ms,
-  isr,
-  failures,
-  fans,
-  admission,
-}: EventOf<'second'>): string {
-  const reasons = Object.entries(failures ?? {}).map(([reason, count]) => `${formatNumber(count)} ${reason}`);
-  const failed = reasons.length > 0 && `failed: ${reasons.join(', ')}`;
-  if (fans !== undefined)
-    return joined([
-      `  ${second} s`,
-      ...Object.entries(fans).map(([state, count]) => `${state} ${formatNumber(count)}`),
-      `orders ${formatNumber(acked)}/s`,
-      admission !== undefined && `pace ${formatNumber(admission.pace)}/s`,
-      failed,
-    ]);
-  return joined([
-    `  ${second} s  offered ${formatNumber(offered)}/s  ${failures ? 'accepted' : 'acked'} ${formatNumber(acked)}/s`,
-    failures !== undefined && `confirmed ${formatNumber(delivered)}/s`,
-    backlog !== undefined && `backlog ${formatNumber(backlog)}`,
-    lag !== null && `lag ${formatNumber(lag)}`,
-    p99Ms !== null && `p99 ${formatNumber(p99Ms)} ms`,
-    isr !== null && `ISR ${isr}`,
-    failed,
-  ]);
 }
 
 function attemptText(

@@ -8,11 +8,7 @@ import {
   simulatedText,
 } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
-
-export function formatDuration(seconds: number): string {
-  if (seconds < 90) return `${Math.round(seconds)} s`;
-  return seconds < 90 * 60 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
-}
+import { formatDuration } from '../load/progress-text.ts';
 
 export const cellText = (cell: string): string => (cell === 'all' ? 'baseline' : cell.replaceAll(',', ' '));
 

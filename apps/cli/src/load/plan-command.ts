@@ -18,10 +18,10 @@ import {
 import type { Entry } from '@seatlog/load-tests/options';
 import { bareValue, inputAt, parseBaseUrl, readTextFile } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
-import { formatDuration } from '../lab/plan-text.ts';
 import { parseArrivalsCsv } from './arrivals-csv.ts';
 import { clearJunitFile } from './load-checks.ts';
 import { shownPath } from './print-result.ts';
+import { formatDuration } from './progress-text.ts';
 
 const MAX_ARRIVALS_BYTES = 64 * 2 ** 20;
 

@@ -20,10 +20,10 @@ import {
 } from '@seatlog/load-tests';
 import type { Entry } from '@seatlog/load-tests/options';
 import type { Context } from '../context.ts';
-import { secondText } from '../lab/live-view.ts';
 import { checkOpenFiles, clearJunitFile } from './load-checks.ts';
 import { printResultAfter } from './print-result.ts';
 import { planCommand, sizeText } from './plan-command.ts';
+import { secondText } from './progress-text.ts';
 import { accessTo } from './shop-access.ts';
 
 /** Progress goes to stderr, so that stdout begins with the answer. */
