@@ -45,7 +45,7 @@ const faultsOfBrokers = (settings: Settings): NamedFault[] =>
     .filter((fault) => victimOf(fault) === 'broker')
     .map((each) => (each.type === 'broker' ? each.fault : { type: 'kill-leader', amount: 0 }));
 
-const expectedLoss = (settings: Settings): Expectation =>
+export const expectedLoss = (settings: Settings): Expectation =>
   settings.mode === 'async' ? expectedOutcome(settings, faultsOfBrokers(settings)).lost : 'none';
 
 function expectations(settings: Settings): Readonly<Record<Damage, Expectation>> {
