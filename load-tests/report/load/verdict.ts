@@ -142,7 +142,7 @@ export function buyerSentence(tests: readonly Facts[]): string {
     `${formatNumber(buyers.ticket)} got a ticket`,
     were(buyers.turnedAway, 'turned away'),
     `${formatNumber(buyers.failed)} failed`,
-    ...(isLossKnown || buyers.lost > 0 || buyers.unfinished === 0 ? [were(buyers.lost, 'lost')] : []),
+    ...(isLossKnown || buyers.lost > 0 || buyers.unfinished + buyers.failed === 0 ? [were(buyers.lost, 'lost')] : []),
     ...(buyers.unfinished > 0 ? [were(buyers.unfinished, 'still waiting')] : []),
   ];
   return `${beginning}, ${listOf(counts, 'and')}.`;
