@@ -204,10 +204,31 @@ it.each([421, 452, 530])('E10: replaces a connection that refuses a further mail
   expect(mails.size).toBe(3);
 });
 
-it('E10: does not connect again for each mail while the server refuses the sender', async () => {
-  const { handlers, mails } = counting(() => failure(553));
+it.each([
+  ['recipient', 550, '5.7.1 Too many messages in this session'],
+  ['recipient', 452, '4.5.3 Too many recipients'],
+  ['recipient', 530, '5.7.0 Authentication required'],
+  ['recipient', 451, '4.3.2 System not accepting network messages'],
+  ['text', 554, '5.7.0 Message limit per connection exceeded'],
+])('E10: replaces a connection that refuses a further %s with %i %s', async (step, responseCode, text) => {
+  const { handlers, mails } = counting(() => null);
+  const refusal = (at: string, id: string) =>
+    at === step && mails.get(id) !== 1 ? Object.assign(new Error(text), { responseCode }) : null;
+  const { send } = await connect({
+    ...handlers,
+    onRcptTo: (_address, { id }, done) => done(refusal('recipient', id)),
+    onData: (stream, { id }, done) => void stream.resume().on('end', () => done(refusal('text', id))),
+  });
+  expect([await send('anna'), await send('ben'), mails.size]).toEqual(['SENT', 'SENT', 2]);
+});
+
+it('E10: connects again once a minute while the server refuses the sender', async () => {
+  const { handlers, mails } = counting((_mail, connection) => (connection === 1 ? failure(553) : null));
   const { send } = await connect(handlers, '&maxConnections=1');
   expect([await send('anna'), await send('ben'), mails.size]).toEqual(['DUE', 'DUE', 1]);
+  const now = performance.now.bind(performance);
+  using _later = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000);
+  expect([await send('anna'), await send('ben'), mails.size]).toEqual(['DUE', 'SENT', 2]);
 });
 
 it('E10: replaces a connection that has gone silent, without failing the mail', async () => {

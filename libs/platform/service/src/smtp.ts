@@ -21,6 +21,10 @@ const TIMEOUTS = { connectionTimeout: AFTER_TEXT_MS, greetingTimeout: AFTER_TEXT
  */
 const POOL = { pool: true, maxConnections: 1, maxRequeues: 1, rateLimit: 0 } as const;
 const IDLE_MS = 30_000;
+/** A connection that has only had refusals for so long ends, because a server applies a correction to new ones. */
+const REFUSED_FOR_MS = 60_000;
+/** Servers end a session, or limit its mails, at any step. Each mail has one recipient, so no mail has too many. */
+const ABOUT_THE_SESSION = /^(?:503|530)\b|\b4\.3\.2\b|\b(?:session|connection|too many)\b/i;
 const NEXT_ADDRESS_MS = 2000;
 const CLOSE_MS = 1000;
 
@@ -50,6 +54,8 @@ export class SmtpClient {
   #transfer: Transfer | undefined;
   /** Whether the current connection has delivered a mail. */
   #hasDelivered = false;
+  /** When it was opened, or has last delivered a mail. */
+  #workedAt = 0;
 
   /** Throws if the URL has an option that would not work. */
   constructor(url: string, from: string) {
@@ -90,13 +96,13 @@ export class SmtpClient {
         return transport.sendMail(message);
       });
     await attempt().catch((error: unknown) => {
-      // A connection can wear out: a gateway forgets it, or the server ends its session or limits its mails.
-      const mayBeWorn = error instanceof SilentServerError || (error as { command?: string }).command === 'MAIL FROM';
-      if (!mayBeWorn || !this.#hasDelivered) throw error;
-      this.close();
+      const isWorn = this.#hasDelivered && mayBeWorn(error);
+      if (isWorn || performance.now() - this.#workedAt > REFUSED_FOR_MS) this.close();
+      if (!isWorn) throw error;
       return attempt();
     });
     this.#hasDelivered = true;
+    this.#workedAt = performance.now();
   }
 
   /** Ends the connection at once. The next call opens another. */
@@ -129,6 +135,7 @@ export class SmtpClient {
     const closing = new AbortController();
     const getSocket = callbackify(async (_options: unknown) => {
       this.#hasDelivered = false;
+      this.#workedAt = performance.now();
       this.#transfer?.onStage('connecting');
       await waitForClose(this.#socket);
       this.#socket = await openSocket(this.#options, closing.signal);
@@ -146,6 +153,14 @@ export class SmtpClient {
     this.#pool = { transport, closing };
     return transport;
   }
+}
+
+/** A connection can wear out: a gateway forgets it, or the server ends its session or limits its mails. */
+function mayBeWorn(error: unknown): boolean {
+  const { command, response = '' } = error as { readonly command?: string; readonly response?: string };
+  // A buyer chooses the words of an address.
+  const words = response.replace(/\S*@\S*/g, '');
+  return error instanceof SilentServerError || command === 'MAIL FROM' || ABOUT_THE_SESSION.test(words);
 }
 
 /** Runs when the server asks for the text. */
