@@ -118,8 +118,6 @@ it.each<[keyof typeof states, number, object, string]>([
   ['half', 6, { refund: STORED }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
   ['half', 7, { refund: STORED }, 'find, refund-r-2-0 500, find: CAPTURED FAILED outcome_unknown'],
   ['whole', 7, { refund: STORED }, 'find, refund-r-2-0 1000, find: CAPTURED FAILED outcome_unknown'],
-  ['half', 98, { refund: LOST }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
-  ['half', 99, { refund: LOST }, 'find, refund-r-2-0 500, find: CAPTURED FAILED outcome_unknown'],
   ['half', 1000, { find: LOST }, 'find: CAPTURED REQUESTED'],
   ['half', 1000, { refund: new RateLimitedError(70) }, 'find, refund-r-2-0 500: CAPTURED REQUESTED'],
   [
@@ -133,6 +131,18 @@ it.each<[keyof typeof states, number, object, string]>([
   ['unknown', 1, { find: EXECUTED }, 'find: CAPTURED SUCCEEDED'],
 ])('P4: moves the money at most once: %s, after %i attempts, %j', async (state, attempts, responses, expected) => {
   expect((await step(state, { attempts }, responses)).summary).toBe(expected);
+});
+
+it.each([
+  [1, 180, 'REQUESTED'],
+  [11, 2000, 'REQUESTED'],
+  [13, 2300, 'FAILED'],
+  [500, 0, 'REQUESTED'],
+])('P4: a refund without a response after %i hours and %i attempts is %s', async (hours, attempts, status) => {
+  const refunds = [refundOf('REQUESTED', { since: Date.now() - hours * 3_600_000 })];
+  const payment = { ...states.half.payment, amount: 1000, reference: 'pi_1', refunds };
+  const settled = await step('half', { payment, attempts }, { refund: LOST });
+  expect(settled.payment.refunds).toMatchObject([{ status, retries: 2 }]);
 });
 
 const failedAs = (refundId: string | null) => ({ ...PAID, refunds: [{ refundId, amount: 500, status: 'failed' }] });
@@ -175,7 +185,7 @@ it.each<[keyof typeof states, number, object, object]>([
   ['sold', 7, { capture: LOST }, { attempts: 8, dueInMs: 20_000 }],
   ['sold', 10_000, { find: LOST }, { dueInMs: 20_000 }],
   ['half', 7, { refund: STORED }, { attempts: 0, dueInMs: null, mails: [{ request: { kind: 'refund-failed' } }] }],
-  ['whole', 7, { refund: LOST }, { attempts: 8, dueInMs: 20_000 }],
+  ['whole', 6, { refund: LOST }, { attempts: 7, dueInMs: 20_000 }],
   ['sold', 20, { find: null }, { dueInMs: 900_000, errorCode: 'PAYMENT_UNKNOWN' }],
   ['sold', 3, { find: new RateLimitedError(70) }, { attempts: 3, dueInMs: 70, error: null, isRateLimited: true }],
   ['ended', 0, { cancel: REFUSED }, { attempts: 1, error: 'The provider refuses to cancel the payment: no' }],

@@ -31,11 +31,10 @@ const MAX_PAUSE_MS = 20_000;
 export const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
 const MIN_POLL_MS = 1000;
 export const MAX_POLL_MS = 3_600_000;
-/**
- * After so many attempts, a refund without an outcome is left to an operator. A stored server error is only replayed, so
- * it gets about a minute. Other errors can pass, and get about half an hour, which is far less than the life of a key.
- */
-const MAX_REFUND_ATTEMPTS = { storedError: 8, otherError: 100 };
+/** A refund without an outcome gets at least so many attempts, or about a minute, before it is left to an operator. */
+const MIN_REFUND_ATTEMPTS = 8;
+/** A stored server error is only replayed. Other errors can pass, so they get this long, which is half the life of a key. */
+const REPEAT_REFUND_FOR_MS = 12 * 3_600_000;
 /** Why the capture or the refunds of a closed payment have failed. */
 const CLOSED = 'closed_by_operator';
 
@@ -145,7 +144,7 @@ async function execute(step: SettlementStep, payment: Payment, attempts: number,
     const result =
       amount === 0
         ? ({ type: 'refunded' } as const)
-        : await provider.refund(request).catch((error: unknown) => giveUpRefund(error, attempts + 1));
+        : await provider.refund(request).catch((error: unknown) => giveUpRefund(error, step.refund, attempts + 1));
     const status = ({ refunded: 'SUCCEEDED', pending: 'PENDING', failed: 'FAILED' } as const)[result.type];
     const failure = result.type === 'failed' ? result.reason : null;
     return withRefund(payment, { ...step.refund, status, failure, since: Date.now() });
@@ -166,12 +165,12 @@ async function execute(step: SettlementStep, payment: Payment, attempts: number,
 }
 
 /** Throws the error again if the refund is to be repeated. */
-function giveUpRefund(error: unknown, attempts: number): RefundResult {
+function giveUpRefund(error: unknown, { since }: PaymentRefund, attempts: number): RefundResult {
   const hadNoEffect = [RateLimitedError, ProviderUnavailableError, UnknownPaymentError].some(
     (kind) => error instanceof kind,
   );
-  const maxAttempts = MAX_REFUND_ATTEMPTS[error instanceof StoredServerError ? 'storedError' : 'otherError'];
-  if (hadNoEffect || attempts < maxAttempts) throw error;
+  const mayPass = !(error instanceof StoredServerError) && Date.now() - since < REPEAT_REFUND_FOR_MS;
+  if (hadNoEffect || mayPass || attempts < MIN_REFUND_ATTEMPTS) throw error;
   return { type: 'failed', reason: OUTCOME_UNKNOWN };
 }
 
