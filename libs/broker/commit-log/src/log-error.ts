@@ -72,6 +72,11 @@ const ERROR_DETAILS = {
   },
   /** A write or a sync failed, or an invariant was violated. The log rejects appends until it is reopened. */
   LOG_FENCED: { kafka: KAFKA_STORAGE_ERROR, hint: 'check the disk, then restart the broker' },
+  /** Replication was about to break an invariant. The log is unchanged, and rejects appends until the broker restarts. */
+  LOG_INVARIANT_BROKEN: {
+    kafka: KAFKA_STORAGE_ERROR,
+    hint: 'copy the folder of this replica, which may have records that the others lack, then restart the broker and report the defect',
+  },
   LOG_CLOSED: { kafka: KAFKA_STORAGE_ERROR, hint: 'the broker is stopping or the partition was removed' },
   /** A stored batch is corrupt. The message contains the file and the position. */
   LOG_CORRUPT: {

@@ -115,6 +115,8 @@ export interface PartitionLog {
    * read has found corruption.
    */
   markSuspect(): void;
+  /** Rejects all further appends and truncations, and fails the pending ones. The records stay as they are. */
+  fence(error: LogError): void;
   /** Checks with a temporary file whether the disk has space for an append. Reports LOG_OUT_OF_SPACE if not. */
   checkFreeSpace(done: FlushCallback): void;
   /** Raises the log start offset, at most to the high watermark, and deletes the segments below it. */

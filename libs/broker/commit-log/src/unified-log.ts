@@ -269,6 +269,10 @@ export class UnifiedLog implements CleanableLog {
     for (const segment of segments.all) catchLogError(() => segment.invalidateCorruptHeader());
   }
 
+  fence(error: LogError): void {
+    this.#appender.fence(error);
+  }
+
   checkFreeSpace(done: FlushCallback): void {
     checkFreeSpace(this.#components.environment.files, this.#components.local.identity.directory, done);
   }

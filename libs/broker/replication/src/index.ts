@@ -54,3 +54,4 @@ export type { CachedPartition, FetchedReplica } from './sessions/cached-partitio
 export { DelayedFetches, type PartitionWatcher } from './sessions/delayed-fetches.ts';
 export type { FetchSession, SessionRequest } from './sessions/fetch-session.ts';
 export { FetchSessionCache } from './sessions/fetch-session-cache.ts';
+export { ReplicaInvariants } from './replica-invariants.ts';

@@ -3,9 +3,16 @@
  * ISR proposals and the delayed operations.
  *
  * An event is processed only after all effects of the previous one have been executed (`EffectQueue`). Only effects
- * advance the high watermark.
+ * advance the high watermark. An effect that would break an invariant stops the replica instead (R34).
  */
-import type { AppendCallback, AppendOptions, AppendResult, LogRead, PartitionLog } from '@seatlog/commit-log';
+import {
+  type AppendCallback,
+  type AppendOptions,
+  type AppendResult,
+  LogError,
+  type LogRead,
+  type PartitionLog,
+} from '@seatlog/commit-log';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { hasOtherInSyncReplicas, isReplicaOffline, type PartitionImage } from '@seatlog/metadata-quorum';
 import {
@@ -19,6 +26,7 @@ import {
   PartitionReplica,
   type ReplicaEffect,
   type ReplicaEvent,
+  ReplicaInvariants,
   type RepeatedFetch,
 } from '@seatlog/replication';
 import type { Truncation } from '@seatlog/view-contracts';
@@ -55,12 +63,14 @@ export class Partition implements ReadablePartition, AssignedReplica {
   formerEndOffset = 0;
   readonly #context: PartitionContext;
   readonly #replica: PartitionReplica;
+  readonly #invariants: ReplicaInvariants;
   readonly #delayedOperations = new DelayedOperations();
   #config: TopicConfig;
   #clientBatchRules: ClientBatchRules;
   #metadata: PartitionImage | null = null;
   /** True from a rejected append until the next successful one. */
   #hasFailed = false;
+  #hasBrokenInvariant = false;
   /** Leader epoch of the last leadership notification; -1 while this replica is not the leader. */
   #lastNotifiedEpoch = NOT_LEADER;
 
@@ -73,6 +83,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
     this.#config = config;
     this.#clientBatchRules = new ClientBatchRules(config);
     this.#context = context;
+    this.#invariants = new ReplicaInvariants(log);
     this.#replica = new PartitionReplica({
       brokerId: nodeId,
       identity: { topic: this.topic, topicId, partition: this.index },
@@ -216,6 +227,7 @@ export class Partition implements ReadablePartition, AssignedReplica {
   applyMetadata(image: PartitionImage, config: TopicConfig = this.#config): void {
     if (image.partitionEpoch >= (this.#metadata?.partitionEpoch ?? -1)) this.#metadata = image;
     this.#config = config;
+    this.#invariants.onMetadata(image);
     this.#step({ type: 'metadata', metadata: image, config: this.#leaderConfig() });
     if (this.isOffline) this.log.markSuspect();
     if (this.isFailing || this.isOffline) this.#context.assignmentsSender.onReplicaChanged(this);
@@ -315,10 +327,11 @@ export class Partition implements ReadablePartition, AssignedReplica {
         this.log.assignLeaderEpoch(effect.epoch, effect.startOffset);
         return;
       case 'update-high-watermark':
-        this.log.updateHighWatermark(effect.highWatermark);
+        this.#checkInvariants(effect);
+        if (!this.#hasBrokenInvariant) this.log.updateHighWatermark(effect.highWatermark);
         return;
       case 'raise-log-start':
-        maybeIncrementLogStartOffset(this.log, effect.logStartOffset, this.#context.log);
+        if (!this.#hasBrokenInvariant) maybeIncrementLogStartOffset(this.log, effect.logStartOffset, this.#context.log);
         return;
       case 'append':
         appendFetchedRecords(this.log, effect.records, (outcome) =>
@@ -327,6 +340,8 @@ export class Partition implements ReadablePartition, AssignedReplica {
         return;
       case 'truncate':
       case 'reset-log':
+        // A fenced log refuses the truncation.
+        this.#checkInvariants(effect);
         this.#truncate(effect);
         return;
       case 'list-offsets':
@@ -347,11 +362,9 @@ export class Partition implements ReadablePartition, AssignedReplica {
         if (follower !== null) fetchers.updateFollower(effect.type, follower, this);
         return;
       }
-      case 'end-wait': {
-        const onComplete = this.#delayedOperations.remove(effect.token);
-        if (onComplete !== undefined) effectQueue.defer(() => onComplete(effect.errorCode, effect.lowWatermark));
+      case 'end-wait':
+        this.#endWait(effect);
         return;
-      }
       case 'wake-fetches':
         if (this.delayedFetches.count > 0) effectQueue.defer(() => this.delayedFetches.wake(effect.scope));
         return;
@@ -365,6 +378,22 @@ export class Partition implements ReadablePartition, AssignedReplica {
         return;
       case 'role':
     }
+  }
+
+  #endWait({ token, errorCode, lowWatermark }: ReplicaEffect & { readonly type: 'end-wait' }): void {
+    const onComplete = this.#delayedOperations.remove(token);
+    const outcome = this.#hasBrokenInvariant ? ErrorCode.KAFKA_STORAGE_ERROR : errorCode;
+    if (onComplete !== undefined) this.#context.effectQueue.defer(() => onComplete(outcome, lowWatermark));
+  }
+
+  #checkInvariants(effect: ReplicaEffect): void {
+    const problem = this.#invariants.check(effect, this.isLeader);
+    if (problem === null || this.#hasBrokenInvariant) return;
+    this.#hasBrokenInvariant = true;
+    const error = new LogError('LOG_INVARIANT_BROKEN', problem);
+    const fields = { topic: this.topic, partition: this.index, leaderEpoch: this.leaderEpoch, hint: error.hint, error };
+    this.#context.log.error('Stopped the replica, because it would break an invariant', fields);
+    this.log.fence(error);
   }
 
   #truncate(effect: Parameters<typeof truncateLog>[1]): void {

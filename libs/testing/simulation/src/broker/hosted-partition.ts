@@ -12,9 +12,11 @@ import {
   type RepeatedFetch,
   type ReplicaEffect,
   type ReplicaEvent,
+  ReplicaInvariants,
   type ReplicaStatus,
 } from '@seatlog/replication';
 import type { BrokerLog } from '../disk/broker-log.ts';
+import { throwViolation } from '../invariants/violation.ts';
 import { TOPIC } from '../simulation-settings.ts';
 import type { BrokerRun } from './broker-run.ts';
 
@@ -27,6 +29,7 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition, Fetche
   readonly log: BrokerLog;
   readonly replica: PartitionReplica;
   readonly delayedFetches = new DelayedFetches();
+  readonly #invariants: ReplicaInvariants;
   readonly #delayedProduces = new Map<number, (errorCode: number) => void>();
   #nextToken = 1;
   #hasFailed = false;
@@ -37,6 +40,7 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition, Fetche
     this.run = run;
     this.log = run.owner.disk.getOrCreateLog(index);
     this.log.onFailure = () => this.#onLogFailure();
+    this.#invariants = new ReplicaInvariants(this.log);
     const { settings } = run.context;
     this.replica = new PartitionReplica({
       brokerId: run.owner.id,
@@ -119,6 +123,7 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition, Fetche
   step(event: ReplicaEvent): void {
     // Ignore late log callbacks: the partition was reassigned to other brokers.
     if (this.run.partitions.get(this.index) !== this) return;
+    if (event.type === 'metadata') this.#invariants.onMetadata(event.metadata);
     this.execute(this.replica.step(event, this.run.now));
   }
 
@@ -129,6 +134,9 @@ export class HostedPartition implements ReplicaStatus, ProducedPartition, Fetche
 
   executeEffect(effect: ReplicaEffect): void {
     const { log, run } = this;
+    const problem = this.#invariants.check(effect, this.replica.leader !== null);
+    if (problem !== null)
+      throwViolation('no replica stops for a broken invariant', `broker ${run.owner.id}: ${problem}`);
     switch (effect.type) {
       case 'assign-leader-epoch':
         log.assignLeaderEpoch(effect.epoch, effect.startOffset);
