@@ -17,23 +17,33 @@ const rises = (values: readonly number[]): boolean => values.every((value, at) =
 const falls = (values: readonly number[]): boolean => rises(values.toReversed());
 export const isMonotonic = (values: readonly number[]): boolean => rises(values) || falls(values);
 
-/** Missing seats also cause steps of two. Only two sides have steps that skip each other, as 3 to 5 and 4 to 6 do. */
+/**
+ * Missing seats also cause steps of two, but not steps that skip each other, as 3 to 5 and 4 to 6 do. Two cheaper seats
+ * in a list that is sorted by price do. Such a row counts on by one above them, which a row with two sides never does.
+ */
 export function hasTwoSides(runs: Runs): boolean {
   const skipped = new Set<number>();
+  /** For each hundred, the highest number that is listed between the two numbers next to it. */
+  const counted = new Map<number, number>();
   for (const run of runs) {
     for (const [at, number] of run.entries()) {
-      const next = run[at + 1] ?? number;
-      if (Math.abs(next - number) === 2) skipped.add((number + next) / 2);
+      const step = (run[at + 1] ?? number) - number;
+      if (Math.abs(step) === 2) skipped.add(number + step / 2);
+      if (Math.abs(step) === 1 && run[at - 1] === number - step)
+        counted.set(hundredOf(number), Math.max(number, counted.get(hundredOf(number)) ?? 0));
     }
   }
   const turnsAtOne = runs.some((run) => /\b(3,1,2|2,1,3)\b/.test(run.join()));
-  return turnsAtOne || skipped.values().some((number) => skipped.has(number + 1));
+  const showsSides = (number: number): boolean =>
+    skipped.has(number + 1) && number > (counted.get(hundredOf(number)) ?? 0);
+  return turnsAtOne || skipped.values().some(showsSides);
 }
 
 /** Returns the numbers of a row with two sides from left to right, or null if its runs leave their order open. */
 export function orderSides(runs: Runs): readonly number[] | null {
   const listed = runs.flat();
   if (isMonotonic(listed.map(outwards))) return listed;
+  if ([listed, listed.toReversed()].some(enclosesCountedMiddle)) return listed;
   if (runs.length === 1) return hasOppositeSides(listed) ? listed : null;
   if (new Set(listed.map(hundredOf)).size > 1) return enclosesMiddleBlock(listed) ? listed : null;
   // Only a run through the middle shows that the numbers start there, and not at the walls.
@@ -63,6 +73,16 @@ function enclosesMiddleBlock(listed: readonly number[]): boolean {
   const outer = listed.filter((number) => hundredOf(number) === hundred);
   const parities = listed.map((number) => (hundredOf(number) === hundred ? number % 2 : 'm')).join('');
   return /^(1+m+0+|0+m+1+)$/.test(parities) && isMonotonic(outer.map(outwards)) && hasOppositeSides(listed);
+}
+
+/** Such as 9 7 1 2 3 4 5 6 8 10, in which only the outer blocks are odd and even. */
+function enclosesCountedMiddle(listed: readonly number[]): boolean {
+  const start = listed.indexOf(1);
+  const end = listed.findIndex((number, at) => at > start && number !== at - start + 1);
+  if (start < 1 || end - start < 3) return false;
+  const [left, right] = [listed.slice(0, start), listed.slice(end)];
+  const outer = [...left, ...right];
+  return isMonotonic(outer.map(outwards)) && sidesOf(outer).some((side) => side.join() === left.join());
 }
 
 /** Returns the odd and the even numbers. */
