@@ -50,6 +50,8 @@ describe('an unclear line', () => {
   it.each([
     'Count,,9,Premium,10',
     'Count,,8,Premium,80',
+    'Count,,12,Premium,120',
+    'Capacity,,500,Premium,0',
     'Stalls,Count,9,Premium,10',
     'Stalls,B,15,Premium,50',
     'Stalls,B,Razem,Premium,50',

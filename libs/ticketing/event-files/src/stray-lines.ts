@@ -140,13 +140,13 @@ class SeatLines {
       const isTotals = this.#sumsAround(index, entry).some((sums) => addsUp(entry, sums));
       return { isTotals, reason: 'its number or its price is a total of other lines' };
     }
-    // A count that was typed by hand may be out of date.
+    // A count that was typed by hand may be out of date. Numbers such as 101 begin a block.
     const lacksRow = this.#hasRows && seat.rowLabel === '' && seat.position === null;
     const countsOn = [-1, 1].some((step) => {
       const other = this.entries[index + step];
       return other?.seat.rowLabel === '' && other.number === number + step;
     });
-    if (!isAlone || !lacksRow || countsOn || number > this.entries.length) return null;
+    if (!isAlone || !lacksRow || countsOn || (number > this.entries.length && number % 100 === 1)) return null;
     return unclear(`it has no row, and ${quoted(seat.seatLabel)} may be a count of seats`);
   }
 
