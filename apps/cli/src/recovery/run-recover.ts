@@ -34,8 +34,9 @@ const CANNOT_COME_BACK = `What cannot come back
     - baskets, and payments that waited for the bank or for 3-D Secure
     - names and e-mail addresses of the latest orders, which get no mail`;
 
-const REMEDY = `Restore a newer backup. If there is none, find the orders at the payment provider, block the seats of those
-that you want to honour in the event file, and run \`seatlog recover --accept-loss\`.`;
+const REMEDY = `Restore a newer backup. If there is none, find the orders at the payment provider, and run
+\`seatlog recover --accept-loss\`. To honour some of them, pause all events in the console before that, and resume them when
+you have issued their seats at the box office.`;
 
 type Say = (...lines: readonly string[]) => Promise<void>;
 
