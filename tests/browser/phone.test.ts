@@ -1,5 +1,5 @@
 // @module-tag long
-import { createPlan } from '@seatlog/web/testing';
+import { BookingError, createPlan } from '@seatlog/web/testing';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
@@ -142,6 +142,31 @@ describe('a phone', { tags: 'chromium' }, () => {
     await expect.poll(() => isUncovered(page.getByRole('button', { name: /^Pay €/ }))).toBe(true);
     await page.getByLabel('Email').focus();
     await expect.poll(() => isUncovered(page.getByLabel('Email'))).toBe(true);
+  });
+
+  it('W15: shows a card that is incomplete or declined, which the pay button has covered', async () => {
+    const shop = await startShop({ hasStripe: true, plans: [{ ...createPlan('club', 2, 8, 6), test: undefined }] });
+    const page = await openPage(shop.url, smallest);
+    for (let seat = 0; seat < 4; seat += 1) await page.getByRole('checkbox').nth(seat).tap();
+    await page.getByRole('button', { name: 'Pay', exact: true }).tap();
+    const card = page.getByLabel('Card number');
+    const payFromTop = async () => {
+      await page.getByText('4 seats ·').evaluate((summary) => summary.scrollIntoView({ block: 'end' }));
+      expect(await isUncovered(card)).toBe(false);
+      // Playwright's own tap would scroll the button to its place in the form.
+      const { x, y } = (await page.getByRole('button', { name: /^Pay €/ }).boundingBox())!;
+      await page.touchscreen.tap(x + 20, y + 20);
+    };
+    await payFromTop();
+    await expect.poll(() => isUncovered(page.getByText('Your card number is incomplete.'))).toBe(true);
+    expect(await isUncovered(card)).toBe(true);
+
+    const effect = new BookingError(402, 'PAYMENT_DECLINED', { reason: 'card_declined' });
+    shop.addFault({ method: 'POST', path: '/events/club/reservations', effect });
+    await card.fill('ctoken_1');
+    await payFromTop();
+    await expect.poll(() => isUncovered(page.locator('#problem'))).toBe(true);
+    await expect.poll(() => isUncovered(card)).toBe(true);
   });
 
   it('W15: can choose seats on the map with single taps', async () => {

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { settings } from '../settings.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 import type { Hall } from '../../seat-map/hall.ts';
@@ -48,6 +48,21 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
     hadOutcome.current = state.type === 'ready';
   }, [state, invalidField]);
 
+  // The pay button stays in view, so it can cover a card that is incomplete or declined.
+  const [incompleteCards, setIncompleteCards] = useState(0);
+  const showCard = () => form.current?.scrollIntoView({ block: 'end' });
+  useEffect(() => {
+    if (incompleteCards > 0) showCard();
+  }, [incompleteCards]);
+  useEffect(() => {
+    if (problem?.code === 'PAYMENT_DECLINED') showCard();
+  }, [problem]);
+  const readToken = async (): Promise<string | null> => {
+    const token = (await card.current?.readToken()) ?? null;
+    if (token === null) setIncompleteCards((count) => count + 1);
+    return token;
+  };
+
   return (
     <form
       ref={form}
@@ -55,7 +70,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
       aria-label={texts.payment}
       onSubmit={(event) => {
         event.preventDefault();
-        void pay(payment, enteredFields(), async () => (await card.current?.readToken()) ?? null);
+        void pay(payment, enteredFields(), readToken);
       }}
     >
       <p class={styles['total']}>
