@@ -54,7 +54,7 @@ async function forkWith(files: readonly string[]) {
   addOwnMigrations(files, join(folder, 'migrations'));
   await migrate(url.href);
   return {
-    ...{ sql, user, database, folder },
+    ...{ sql, folder },
     backUp: () => runSeatlog(['backup', join(folder, 'newer.dump')], { env }),
     restore: (flag = '--yes', file = 'older.dump') =>
       runSeatlog(['restore', join(folder, file), flag, '--save-to', folder], { env }),
@@ -64,11 +64,12 @@ async function forkWith(files: readonly string[]) {
   };
 }
 
-it('restores with migrations that need commits, also after a restore that was killed', async () => {
+it('checks and restores a backup that lacks migrations', async () => {
   const names =
     "CREATE FUNCTION names() RETURNS text LANGUAGE sql SET search_path = '' AS 'SELECT name FROM public.contacts'";
-  const { sql, user, restore, state } = await forkWith([...NEED_COMMITS, names]);
-  await sql(`GRANT SELECT (cup) ON contacts TO pg_monitor; CREATE SCHEMA seatlog_restore_copy AUTHORIZATION ${user}`);
+  const cups = "BEGIN; CREATE TYPE size AS ENUM ('large'); ALTER TABLE public.contacts ADD cup size DEFAULT 'large'; COMMIT";
+  const { sql, restore, state } = await forkWith([cups, names]);
+  await sql('GRANT SELECT (cup) ON contacts TO pg_monitor');
   expect(await restore('--check')).toMatchObject({ code: 0 });
   expect(await state()).toMatchObject([{ name: 'Bob', copies: [] }]);
   expect(await restore()).toMatchObject({ code: 0, stdout: expect.stringContaining('and migrated them') });
@@ -107,17 +108,17 @@ it('reports no loss of access for objects that a migration creates only if they 
   expect(await sql('TABLE straws')).toEqual([]);
 });
 
+const ADD_CUP = "ALTER TABLE contacts ADD cup text DEFAULT 'large'";
+
 it.for([
-  ['fails on the rows of the backup', "ALTER TABLE contacts ADD CHECK (name = 'Bob')", /9002-cups.sql failed: check/],
-  ['writes elsewhere', "INSERT INTO crm.notes SELECT; ALTER TYPE size ADD VALUE 'x'; COMMIT; SELECT", /outside/],
-  ['defines something elsewhere', 'CREATE OR REPLACE FUNCTION crm.one() RETURNS integer RETURN 1', /outside/],
-  ['looks for a column', addIfMissing('straw'), /catalogs/],
-  ['looks for a table', GUARDED_TABLE, /catalogs/],
-  ['looks for a type', createIf("to_regtype('lid') IS NULL", 'DOMAIN lid AS text'), /catalogs/],
-] as const)('changes nothing if a migration in the copy %s', async ([, file, reason]) => {
-  const { restore, state } = await forkWith([...NEED_COMMITS, file]);
+  ['fails on the rows of the backup', [ADD_CUP, "ALTER TABLE contacts ADD CHECK (name = 'Bob')"], /check constraint/],
+  ['needs a commit', NEED_COMMITS, /transaction commands/],
+] as const)('changes nothing, and names the way out, if a migration %s', async ([, files, reason]) => {
+  const { restore, state } = await forkWith(files);
   const before = await state();
-  expect(await restore()).toMatchObject({ code: 2, stderr: expect.stringMatching(reason) });
+  const { code, stderr } = await restore();
+  expect([code, stderr]).toEqual([2, expect.stringMatching(reason)]);
+  expect(stderr).toContain('into an empty database without your newer migrations');
   expect(await state()).toEqual(before);
 });
 
@@ -145,12 +146,4 @@ it('keeps a backup of a database that is newer than the program, with the tables
   await sql('DELETE FROM cups');
   expect(await restore('--yes', 'newer.dump')).toMatchObject({ code: 0 });
   expect(await sql('TABLE cups')).toEqual([{ id: 1, size: 'large' }]);
-});
-
-it('says why it cannot make a copy', async () => {
-  const { sql, user, database, restore } = await forkWith(NEED_COMMITS);
-  await sql('CREATE PUBLICATION everything FOR ALL TABLES');
-  expect(await restore()).toMatchObject({ code: 2, stderr: expect.stringContaining('because a publication') });
-  await sql(`REVOKE CREATE ON DATABASE ${database} FROM ${user}`);
-  expect(await restore()).toMatchObject({ code: 2, stderr: expect.stringContaining('because this user cannot') });
 });

@@ -14,7 +14,7 @@ export { demoEvent, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
 export { findLostDatabase } from './lost-database.ts';
 export { concurrentIndexesOf } from './migrating/concurrent-indexes.ts';
-export { applyPending, migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrating/migrate.ts';
+export { migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrating/migrate.ts';
 export { END_WITH_CLIENT, type MigrationSession, openMigrationSession } from './migrating/migration-session.ts';
 export { sqlInRestore } from './migrating/migration-sql.ts';
 export { type ProvisioningActivity, readProvisioning } from './read-provisioning.ts';

@@ -80,12 +80,7 @@ async function requireOrderColumns({ client, watch }: MigrationSession): Promise
   );
 }
 
-/** `beforeCommit` is SQL that can refuse each commit of a migration. */
-export async function applyPending(
-  session: MigrationSession,
-  migrations: readonly Migration[],
-  beforeCommit = '',
-): Promise<number[]> {
+async function applyPending(session: MigrationSession, migrations: readonly Migration[]): Promise<number[]> {
   const { client } = session;
   await client.query(`
     CREATE TABLE IF NOT EXISTS schema_migrations (
@@ -99,7 +94,7 @@ export async function applyPending(
   );
   const { pending, renumbering } = planMigrations(rows, migrations);
   if (renumbering !== '') await client.query(renumbering);
-  for (const migration of pending) await applyOne(session, migration, beforeCommit);
+  for (const migration of pending) await applyOne(session, migration);
   return pending.map((migration) => migration.version);
 }
 
@@ -144,7 +139,6 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
 async function applyOne(
   { client, watch }: MigrationSession,
   migration: Migration,
-  beforeCommit: string,
 ): Promise<void> {
   const { version, name, sql } = migration;
   using _watch = watch(`The migration ${fileOf(migration)}`);
@@ -152,9 +146,9 @@ async function applyOne(
     const isBuilt = await buildIndexesConcurrently(client, migration);
     await client.query(NOTE_SETTINGS);
     await client.query('BEGIN');
-    if (!isBuilt) await client.query(sqlAtStart(sql, beforeCommit));
+    if (!isBuilt) await client.query(sqlAtStart(sql));
     await client.query(sqlToFinish(migration));
-    await client.query(`${beforeCommit} COMMIT`);
+    await client.query('COMMIT');
     await client.query(RESET_SETTINGS);
   } catch (cause) {
     await client.query('ROLLBACK').catch(() => {});

@@ -43,14 +43,14 @@ describe.for<[string, string[], string[]]>([
   ['no statement', ['-- Nothing.', ''], []],
   [
     'commands in strings',
-    [`start transaction; ${add("'; COMMIT;'")} end; ${add("E'\\'; BEGIN;'")}`],
+    [`start transaction; ${add("'; COMMIT;'")} ${add("E'\\'; BEGIN;'")} end`],
     ["'; BEGIN;", '; COMMIT;'],
   ],
   ['a DO block', [`BEGIN; DO $do$ BEGIN NULL; BEGIN ${add('$$; END;$$')} END; END; $do$; COMMIT WORK`], ['; END;']],
   [
     'a function without quotes',
     [
-      `BEGIN; CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END; END; ${add('one()')}`,
+      `BEGIN; CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END; ${add('one()')} END`,
     ],
     ['1'],
   ],
@@ -60,6 +60,26 @@ describe.for<[string, string[], string[]]>([
     ['1', '2'],
   ],
   ['SELECT INTO', ['SELECT 1 AS one INTO copied', 'INSERT INTO notes TABLE copied'], ['1']],
+  ['a local setting', [`SET LOCAL bytea_output = escape; ${add("'a'::bytea")}`, add("'a'::bytea")], ['\\x61', 'a']],
+  [
+    'a local role',
+    ['GRANT ALL ON SCHEMA public TO PUBLIC; SET LOCAL ROLE pg_write_all_data', add('current_user = session_user')],
+    ['true'],
+  ],
+  ['a time limit', ["SET LOCAL statement_timeout = '1h'", add("current_setting('statement_timeout')")], ['0']],
+  ['a setting of its own', ["SET LOCAL shop.size = 'small'", add("current_setting('shop.size')")], ['']],
+  ['a lasting setting', ['SET bytea_output = escape', add("'a'::bytea")], ['\\x61']],
+  [
+    'a table that its commit drops',
+    [1, 2].map((n) => `CREATE TEMP TABLE IF NOT EXISTS t ON COMMIT DROP AS SELECT ${n}; INSERT INTO notes TABLE t`),
+    ['1', '2'],
+  ],
+])('a migration with %s', ([, files, notes]) => {
+  it('runs at a start', async () => expect(await atStart(files)).toEqual(notes));
+  it('means the same in a restore', async () => expect(await inRestore(files)).toEqual(notes));
+});
+
+describe.for<[string, string[], string[]]>([
   ['savepoints', [`${add(1)} SAVEPOINT a; ${add(2)} ROLLBACK TO a; ${add(3)} RELEASE a`], ['1', '3']],
   ['a ROLLBACK', [`BEGIN; ${add(1)} COMMIT; BEGIN; ${add(2)} ROLLBACK; ${add(3)}`, `${add(4)} ABORT`], ['1', '3']],
   ['a new enum value that it uses', [`ALTER TYPE size ADD VALUE 'large'; COMMIT; ${add("'large'::size")}`], ['large']],
@@ -70,13 +90,6 @@ describe.for<[string, string[], string[]]>([
   ],
   ['a savepoint before a ROLLBACK', [`${add(1)} SAVEPOINT a; ${add(2)} ROLLBACK; ${add(3)}`], ['3']],
   ['an isolation level', [`BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; ${add(1)} COMMIT`], ['1']],
-  ['a local setting', [`SET LOCAL bytea_output = escape; ${add("'a'::bytea")}`, add("'a'::bytea")], ['\\x61', 'a']],
-  [
-    'a local role',
-    ['GRANT ALL ON SCHEMA public TO PUBLIC; SET LOCAL ROLE pg_write_all_data', add('current_user = session_user')],
-    ['true'],
-  ],
-  ['a time limit', ["SET LOCAL statement_timeout = '1h'", add("current_setting('statement_timeout')")], ['0']],
   [
     'a time limit until its COMMIT',
     [`BEGIN; SET LOCAL statement_timeout = '1h'; COMMIT; ${add("current_setting('statement_timeout')")}`],
@@ -87,8 +100,6 @@ describe.for<[string, string[], string[]]>([
     [`SET work_mem = '7MB'; SET LOCAL work_mem = '9MB'; COMMIT; ${add("current_setting('work_mem')")}`],
     ['7MB'],
   ],
-  ['a setting of its own', ["SET LOCAL shop.size = 'small'", add("current_setting('shop.size')")], ['']],
-  ['a lasting setting', ['SET bytea_output = escape', add("'a'::bytea")], ['\\x61']],
   [
     'settings of its own in several transactions',
     [
@@ -97,41 +108,20 @@ describe.for<[string, string[], string[]]>([
     ],
     ['ab'],
   ],
-  [
-    'computed settings that outlast a local one',
-    [
-      `DO $$ BEGIN PERFORM set_config('shop.a', 'a', false); END $$;
-      SELECT set_config('shop.b', count(*)::text, false) FROM notes; ${add(1)} COMMIT;
-      SET LOCAL shop.b = 'x'; SET LOCAL shop.b = 'y'; SET LOCAL shop.c = 'x'; SET shop.c = 'c'; COMMIT;
-      ${add("current_setting('shop.a') || current_setting('shop.b') || current_setting('shop.c')")}`,
-    ],
-    ['1', 'a0c'],
-  ],
-  [
-    'other forms of local settings until its COMMIT',
-    [
-      `SET timezone = 'Asia/Tokyo'; SET LOCAL TIME ZONE 'UTC'; SELECT set_config('search_path', '', true);
-      SET LOCAL session_replication_role = replica; SET LOCAL ROLE pg_monitor; COMMIT;
-      ${add("current_setting('timezone')")}`,
-    ],
-    ['Asia/Tokyo'],
-  ],
-  [
-    'a table that its commit drops',
-    [1, 2].map((n) => `CREATE TEMP TABLE IF NOT EXISTS t ON COMMIT DROP AS SELECT ${n}; INSERT INTO notes TABLE t`),
-    ['1', '2'],
-  ],
   ['deferred checks before its COMMIT', [`${DEFERRED_KEY} COMMIT; ${ALTER_AND_DEFER}`], ['4']],
   ['deferred checks at its end', [DEFERRED_KEY, ALTER_AND_DEFER], ['4']],
 ])('a migration with %s', ([, files, notes]) => {
   it('runs at a start', async () => expect(await atStart(files)).toEqual(notes));
-  it('means the same in a restore', async () => expect(await inRestore(files)).toEqual(notes));
+  it('is refused in a restore, which stays one transaction', async () => {
+    await expect(inRestore(files)).rejects.toBeInstanceOf(pg.DatabaseError);
+    await expect(readNotes()).rejects.toMatchObject({ code: '42P01' });
+  });
 });
 
 it.for(['nonsense', 'SELECT (', "SELECT 'a", '/* a', `COMMIT ${add(2)}`])(
   'changes nothing if a file ends with %s',
   async (end) => {
-    await expect(atStart([`${add(1)} COMMIT; ${end}`])).rejects.toMatchObject({ code: 'MIGRATION_FAILED' });
+    await expect(atStart([`BEGIN; ${add(1)} ${end}`])).rejects.toMatchObject({ code: 'MIGRATION_FAILED' });
     expect(await readNotes()).toEqual([]);
   },
 );

@@ -16,7 +16,6 @@ export interface TargetDatabase {
   readonly hasTypesOrFunctions: boolean;
   /** Those that publish a table of the shop. */
   readonly publications: readonly string[];
-  readonly publishesAllTables: boolean;
   /** Views and foreign keys of others that use the shop's tables. */
   readonly dependents: readonly string[];
   readonly mayReplaceTables: boolean;
@@ -39,7 +38,6 @@ const describing = (objects: string): string => `
     ARRAY(
       SELECT DISTINCT pubname::text FROM pg_publication_tables JOIN own ON relname = tablename WHERE schemaname = current_schema()
     ) AS publications,
-    EXISTS (SELECT FROM pg_publication WHERE puballtables) AS "publishesAllTables",
     ARRAY(
       SELECT 'the view ' || ev_class::regclass FROM pg_depend JOIN pg_rewrite ON pg_rewrite.oid = objid
       WHERE classid = 'pg_rewrite'::regclass AND refobjid IN (SELECT oid FROM own) AND ev_class NOT IN (SELECT oid FROM own)

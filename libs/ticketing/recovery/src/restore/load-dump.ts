@@ -7,14 +7,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { isOwnMigration } from '@seatlog/booking-database';
 import { END_WITH_CLIENT } from '@seatlog/provisioning';
 import { OperationError } from '@seatlog/runtime';
 import { type DumpFile, explainUnreadable } from '../backup/dump-file.ts';
 import type { PostgresPrograms } from '../backup/postgres-programs.ts';
 import type { TargetDatabase } from '../backup/target-database.ts';
 import { fitScript } from './fit-script.ts';
-import { COPY_SCHEMA } from './migrate-copy.ts';
 import { ACCESS_FAILURE } from './restore-access.ts';
 import { sqlAfterRestore, sqlBeforeRestore, sqlToMigrateRestored } from './restore-script.ts';
 import { CONTENTS_SCRIPT, parseContents, type ShopContents } from './shop-contents.ts';
@@ -40,7 +38,6 @@ interface Load {
 }
 
 export interface Trial {
-  readonly dump: DumpFile;
   readonly contents: ShopContents;
   /** One for each object that a restore leaves out. */
   readonly warnings: readonly string[];
@@ -59,7 +56,7 @@ export async function tryDump(
     ...warningsIn(messages),
     ...dump.lacks.map((object) => `the backup lacks your ${object}, so it is not restored`),
   ];
-  return { dump, contents: parseContents(lines), warnings, lostAccess: lostAccessIn(lines) };
+  return { contents: parseContents(lines), warnings, lostAccess: lostAccessIn(lines) };
 }
 
 /** `lastCheck` runs while the tables are locked, so the shop confirms no order between it and the commit. */
@@ -69,17 +66,6 @@ export async function replaceTables(
 ): Promise<void> {
   const decide: Load['decide'] = (lostAccess) => lastCheck(lostAccess).then(() => 'COMMIT');
   await load({ dump, target, programs }, { schema: target.schema, after: sqlAfterRestore, decide });
-}
-
-/** Creates `COPY_SCHEMA` with the migrations of the release, but not those of a fork. Returns warnings as a trial does. */
-export async function loadCopy({ dump, target, programs }: DumpToLoad): Promise<string[]> {
-  const migrations = { ...dump.migrations, pending: dump.migrations.pending.filter((each) => !isOwnMigration(each)) };
-  const entries = dump.entries.filter((entry) => !PUBLISHED.test(entry));
-  const copy: Load = { schema: COPY_SCHEMA, after: () => '', decide: () => Promise.resolve('COMMIT') };
-  const { messages } = await load({ dump: { ...dump, entries, migrations }, target, programs }, copy);
-  const warnings = warningsIn(messages);
-  const losesPublications = !target.isShop && entries.length < dump.entries.length;
-  return losesPublications ? [...warnings, 'the tables do not return to the publications of the backup'] : warnings;
 }
 
 function warningsIn(messages: string): string[] {

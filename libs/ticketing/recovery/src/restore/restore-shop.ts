@@ -15,7 +15,15 @@ import { type DumpToLoad, replaceTables, type Trial, tryDump } from './load-dump
 import { previewReplay, type ReplayPreview, type ShopBrokers } from './replay-preview.ts';
 import { findHarms, type Harm, type PlanFacts, undoHarm } from './restore-plan.ts';
 import { readContents, type ShopContents } from './shop-contents.ts';
-import { obstacleToCopy, seesPresentShop, upgradeDump, WITHOUT_OWN_MIGRATIONS } from './upgrade-dump.ts';
+
+/** The ways to ask whether a part of a schema exists. Those for roles, extensions and schemas give the same answer in a trial. */
+const CATALOGS = [
+  'information_schema',
+  'pg_(attrdef|attribute|class|constraint|depend|description|enum|index|indexes|inherits|matviews|policies|policy|proc)',
+  'pg_(range|rewrite|rules|sequences?|stat_(all|user)_\\w+|statistic_ext|tables|trigger|type|views)',
+  'to_reg(class|proc|procedure|type)',
+];
+const READS_CATALOGS = new RegExp(`\\b(${CATALOGS.join('|')})\\b`, 'i');
 
 export interface RestoreOptions {
   readonly check?: true;
@@ -68,13 +76,13 @@ export async function restoreShop(
   await programs.majorOf('psql');
   checkReplaceable(dump.lacks.length === 0 ? target : await describeDatabase(shop.databaseUrl, dump.objects));
   const restore = { caller, dialogue, options, shop, target, programs, dump };
-  const trial = await runTrial(restore).catch((error: unknown) => tryUpgradedDump(restore, error));
+  const trial = await runTrial(restore).catch((error: unknown) => explainFailedTrial(restore, error));
   const facts = await collectFacts(restore, trial);
   const database = `the database ${target.name} at ${new URL(shop.databaseUrl).host}`;
   const saveTo = hasData(facts.present) ? (options.saveTo ?? '.') : null;
   await dialogue.showPlan(facts, { createdAt: dump.createdAt, database, saveTo, publications: target.publications });
   await judge(restore, findHarms(facts));
-  if (options.check !== true) await execute(restore, facts, trial);
+  if (options.check !== true) await execute(restore, facts);
   return facts;
 }
 
@@ -103,20 +111,18 @@ async function tryInPlace(restore: Restore, reason: string): Promise<Trial> {
   return await tryDump(restore, restore.target.schema);
 }
 
-async function tryUpgradedDump(restore: Restore, failure: unknown): Promise<Trial> {
-  const { caller, shop, target, programs, dump } = restore;
+/** Whether a migration in the schema of a trial could find an object of the present shop, and therefore skip its work. */
+function seesPresentShop({ target, dump }: DumpToLoad): boolean {
+  return target.isShop && dump.migrations.pending.some((each) => isOwnMigration(each) && READS_CATALOGS.test(each.sql));
+}
+
+/** Some migrations of a fork cannot run in the one transaction of a restore, such as the use of a new value of an enum. */
+function explainFailedTrial({ dump }: Restore, failure: unknown): never {
   if (!(failure instanceof ProgramError) || !dump.migrations.pending.some(isOwnMigration)) throw failure;
-  const obstacle = obstacleToCopy(restore);
-  if (obstacle !== null) {
-    const message = `${failure.message}\nYour migrations cannot run on a copy instead, because ${obstacle}`;
-    throw new OperationError(message, WITHOUT_OWN_MIGRATIONS);
-  }
-  caller.note('The check has failed in one transaction, so your migrations run on a copy of the backup.');
-  await checkPgDump(programs, target);
-  await using session = await lockSchema(restore);
-  const upgraded = await upgradeDump(restore, shop.databaseUrl, session);
-  const trial = await tryDump({ dump: upgraded.dump, target, programs });
-  return { ...trial, warnings: [...upgraded.warnings, ...trial.warnings] };
+  throw new OperationError(
+    failure.message,
+    'nothing has changed; restore the backup into an empty database without your newer migrations, provision that with them, and restore a backup of the result',
+  );
 }
 
 async function collectFacts(restore: Restore, trial: Trial): Promise<PlanFacts> {
@@ -148,14 +154,14 @@ async function judge({ dialogue, options: { accept = [] } }: Restore, harms: rea
   );
 }
 
-async function execute(restore: Restore, facts: PlanFacts, trial: Trial): Promise<void> {
+async function execute(restore: Restore, facts: PlanFacts): Promise<void> {
   const { dialogue, options, shop, target, programs, dump } = restore;
   if (options.yes !== true && hasData(facts.present)) await dialogue.confirm();
   await using _session = await lockSchema(restore);
   const undoFile = hasData(facts.present) && facts.undoProblem === null ? await savePresentTables(restore) : null;
   // Since the plan was made, the shop may have sold seats, and retention may have deleted records.
   const present = await readContents(shop.databaseUrl);
-  await replaceTables({ dump: trial.dump, target, programs }, async (lostAccess) => {
+  await replaceTables({ dump, target, programs }, async (lostAccess) => {
     const harms = findHarms({ ...facts, present, lostAccess, replay: await readLog(restore, facts.backup) });
     await judge(
       restore,
