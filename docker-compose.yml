@@ -371,7 +371,7 @@ services:
     pull_policy: never
     restart: 'no'
     # The entry point changes to the owner of this folder.
-    entrypoint: [bash, /app/with-passwords.sh, node, --disable-warning=ExperimentalWarning, /app/infra/docker/seatlog.mjs]
+    entrypoint: [bash, /app/with-passwords.sh, node, /app/infra/docker/seatlog.mjs]
     user: root
     cap_add: [DAC_OVERRIDE, SETGID, SETUID]
     working_dir: /checkout
@@ -425,7 +425,7 @@ services:
     <<: *ticketing
     image: seatlog-tools:0.15.0
     scale: 0
-    command: [node, --disable-warning=ExperimentalWarning, apps/cli/src/backup-service/main.ts, /backups]
+    command: [node, apps/cli/src/backup-service/main.ts, /backups]
     # The program changes to the owner of the folder. The init process needs KILL to stop it then.
     user: root
     cap_add: [DAC_OVERRIDE, KILL, SETGID, SETUID]
@@ -439,7 +439,7 @@ services:
   restore:
     <<: *seatlog
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
-    entrypoint: [bash, /app/with-passwords.sh, node, --disable-warning=ExperimentalWarning, /app/infra/docker/restore.mjs]
+    entrypoint: [bash, /app/with-passwords.sh, node, /app/infra/docker/restore.mjs]
     environment:
       <<: *stores
       REDIS_URL: *redis-url

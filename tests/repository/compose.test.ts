@@ -63,7 +63,7 @@ const environmentOf = (name: string): Readonly<Record<string, string>> =>
 
 function probeConfiguration(app: string, environment: Readonly<Record<string, string>>): Probe {
   const program = path.join(import.meta.dirname, 'configuration-probe.ts');
-  const output = execFileSync(process.execPath, ['--disable-warning=ExperimentalWarning', program, app], {
+  const output = execFileSync(process.execPath, [program, app], {
     cwd: repository,
     input: JSON.stringify(environment),
     encoding: 'utf8',
