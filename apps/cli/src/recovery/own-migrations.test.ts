@@ -67,7 +67,8 @@ async function forkWith(files: readonly string[]) {
 it('checks and restores a backup that lacks migrations', async () => {
   const names =
     "CREATE FUNCTION names() RETURNS text LANGUAGE sql SET search_path = '' AS 'SELECT name FROM public.contacts'";
-  const cups = "BEGIN; CREATE TYPE size AS ENUM ('large'); ALTER TABLE public.contacts ADD cup size DEFAULT 'large'; COMMIT";
+  const cups =
+    "BEGIN; CREATE TYPE size AS ENUM ('large'); ALTER TABLE public.contacts ADD cup size DEFAULT 'large'; COMMIT";
   const { sql, restore, state } = await forkWith([cups, names]);
   await sql('GRANT SELECT (cup) ON contacts TO pg_monitor');
   expect(await restore('--check')).toMatchObject({ code: 0 });

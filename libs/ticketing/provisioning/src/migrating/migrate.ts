@@ -136,10 +136,7 @@ function missingFileError(row: AppliedMigration, migrations: readonly Migration[
   );
 }
 
-async function applyOne(
-  { client, watch }: MigrationSession,
-  migration: Migration,
-): Promise<void> {
+async function applyOne({ client, watch }: MigrationSession, migration: Migration): Promise<void> {
   const { version, name, sql } = migration;
   using _watch = watch(`The migration ${fileOf(migration)}`);
   try {
