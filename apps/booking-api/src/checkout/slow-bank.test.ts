@@ -254,7 +254,12 @@ it('P17: keeps the seats after a stored server error, and completes the order wi
 
 it('P17: ends an order whose stored server error has left no payment, and accepts the next one', async () => {
   const [request, find] = [card(), vi.spyOn(provider.gateway, 'find')];
-  authorize.mockRejectedValueOnce(new StoredServerError('The request failed.'));
+  // The provider replays the error, also to the timer of the second instance.
+  authorize.mockImplementation((call, signal) =>
+    call.cardToken === request.cardToken
+      ? Promise.reject(new StoredServerError('The request failed.'))
+      : send(call, signal),
+  );
   await reserve(first.app, request);
   await until(() => find.mock.calls.length > 0);
   await until(async () => (await reserve(first.app, request)).body['searching'] === true);
