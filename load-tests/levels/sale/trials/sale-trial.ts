@@ -4,7 +4,7 @@ import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { query, until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import { abortable, CommandError, systemSleep } from '@seatlog/runtime';
-import { type AuditFacts, collectFacts, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
+import { type AuditFacts, collectWhenIdle, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
 import { BookingApi } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
@@ -199,11 +199,19 @@ export class SaleTrial implements Trial {
     }
   }
 
-  #collectFacts({ failures }: LoadResult, journal: readonly JournalEntry[], signal: AbortSignal): Promise<AuditFacts> {
+  /** A shop seems idle until its workers have noticed that the log has lost records, so this may wait again. */
+  async #collectFacts(
+    { failures }: LoadResult,
+    journal: readonly JournalEntry[],
+    wasIdle: boolean,
+    signal: AbortSignal,
+  ): Promise<AuditFacts> {
     const { endpoints } = this.#stack;
-    const collect = (): Promise<AuditFacts> => collectFacts(endpoints, journal);
-    if (!hasUndecidedPayments(failures)) return collect();
-    return withoutLateOrders(endpoints.brokers, () => waitUntilIdle(endpoints).then(collect), signal);
+    const collect = () => collectWhenIdle(endpoints, journal, wasIdle ? undefined : 0);
+    const collecting = hasUndecidedPayments(failures)
+      ? withoutLateOrders(endpoints.brokers, collect, signal)
+      : collect();
+    return (await collecting).facts;
   }
 
   async #audit(
@@ -221,7 +229,7 @@ export class SaleTrial implements Trial {
     await this.#workers.readWorkers();
     const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
     const journal = await this.#load.generator.call('journal');
-    const facts = await this.#collectFacts(load, [...this.#openingOrders.entries, ...journal, ...seen], signal);
+    const facts = await this.#collectFacts(load, [...this.#openingOrders.entries, ...journal, ...seen], isIdle, signal);
     const reconciled =
       this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;
     const { verdict, violations, unfinished, lostOrderIds, acceptedAfterLeaving } = saleVerdict(

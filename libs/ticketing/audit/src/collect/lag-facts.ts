@@ -20,7 +20,8 @@ export async function collectLags(client: KafkaClient): Promise<readonly LagFact
       for (const { partition, first, end } of offsetRanges) {
         const committed = offsets.find((one) => one.topic === topic && one.partition === partition)?.offset;
         const nextOffset = Math.max(committed ?? 0, first);
-        lags.push({ group, topic, partition, lag: end - nextOffset, nextOffset });
+        // If the log has lost records, the offset stays beyond its end until the group gets a new record.
+        lags.push({ group, topic, partition, lag: Math.max(0, end - nextOffset), nextOffset });
       }
     }
   }

@@ -177,6 +177,12 @@ describe('facts from the log of a broker', () => {
     await client.admin().deleteGroups(['db-writer']);
   });
 
+  it('show no lag for an offset beyond the end of a log that has lost its records', async () => {
+    await client.admin().commitOffsets('db-writer', [{ topic: reservationEvents.name, partition: 0, offset: 70 }]);
+    expect((await collectLags(client)).filter(({ lag }) => lag !== 0)).toEqual([]);
+    await client.admin().deleteGroups(['db-writer']);
+  });
+
   it("leave out a reader's own group, but not workers whose group has another name", async () => {
     await publish(sampleFacts.log.reservationEvents);
     const start = [{ topic: reservationEvents.name, partition: 0, offset: 0 }];
