@@ -1,6 +1,7 @@
 /** Checks a sale with nothing but the public API of the shop. */
 import type { JournalEntry } from '@seatlog/audit';
 import { eventIdOf } from '@seatlog/booking';
+import type { ReservationStatus } from '@seatlog/contracts';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
@@ -24,6 +25,8 @@ interface WatchedOrder extends AcceptedOrder {
 export interface CheckedOrder extends WatchedOrder {
   /** The last one that the shop reported; `UNKNOWN` if it reported none. */
   readonly status: string;
+  /** Why the shop has rejected or cancelled the order. */
+  readonly reason?: string | undefined;
   readonly soldSeatIds: readonly string[];
   /** When the shop reported that status, in milliseconds since the epoch. */
   readonly checkedAt?: number;
@@ -53,7 +56,7 @@ export async function readOrders(
     for (const [index, { problem: _, ...order }] of open) {
       if (signal.aborted || performance.now() - respondedAt > settleMs) return;
       const response = await api.status(order.statusUrl);
-      const { status, seats } = response.body as { status?: string; seats?: { seatId: string; status: string }[] };
+      const { status, reason, seats } = response.body as Partial<ReservationStatus>;
       if (response.status !== 200 || !Array.isArray(seats)) {
         if (order.status === 'UNKNOWN')
           orders[index] = { ...order, problem: explain(reasonOf(response) ?? '', response) };
@@ -62,7 +65,8 @@ export async function readOrders(
       const soldSeatIds = seats.flatMap((seat) => (seat.status === 'CONFIRMED' ? seat.seatId : []));
       const checkedAt = steadyNow();
       const decidedAt = status === 'PENDING' ? undefined : (order.decidedAt ?? checkedAt);
-      const checked = (orders[index] = { ...order, status: String(status), soldSeatIds, checkedAt, decidedAt });
+      const state = { status: String(status), reason: reason ?? undefined, soldSeatIds };
+      const checked = (orders[index] = { ...order, ...state, checkedAt, decidedAt });
       respondedAt = performance.now();
       if (hasEnded(checked)) endedAt = respondedAt;
     }
@@ -124,7 +128,7 @@ export async function countLateOrders(
   return lateOrdersInSeatMap(journal, new Set(sold.flat()).difference(known));
 }
 
-/** Pure. Never finds a lost order, because from outside it looks like one that is waiting in the log. */
+/** Pure. From outside, a lost order looks like one that waits in the log, until the shop rejects it as incomplete. */
 export function outsideVerdict(orders: readonly CheckedOrder[], seatMapViolations: readonly string[]): Checked {
   const outcome = (examples: readonly string[]): Outcome => ({
     found: examples.length,
@@ -139,11 +143,14 @@ export function outsideVerdict(orders: readonly CheckedOrder[], seatMapViolation
   const unknown = orders.filter(({ status }) => status === 'UNKNOWN');
   const open = orders.filter((order) => !hasEnded(order) && order.status !== 'UNKNOWN');
   const problem = unknown.find((order) => order.problem !== undefined)?.problem ?? 'the shop did not respond';
+  const lostIds = orders.flatMap(({ orderId, reason }) => (reason === 'INCOMPLETE' ? orderId : []));
+  const lost = outcome(lostIds.map((id) => `Order ${id} was accepted, and rejected because the log lost it`));
   return {
     check: 'outside',
+    lostOrderIds: new Set(lostIds),
     unfinished: { waiting: null, notConfirmed: open.length },
     verdict: {
-      lost: { ...outcome([]), found: open.length + unknown.length > 0 ? null : 0 },
+      lost: { ...lost, found: open.length + unknown.length > 0 ? null : lost.found },
       oversold: outcome(oversold),
     },
     violations: [

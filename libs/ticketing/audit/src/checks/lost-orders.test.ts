@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { audit } from '../audit.ts';
 import type { AuditFacts } from '../facts.ts';
 import { EVENT_ID, factsOf } from '../testing/sale.ts';
-import { checkLostOrders, lostOrderWarnings } from './lost-orders.ts';
+import { checkLostOrders, lostOrderWarnings, repairedLosses } from './lost-orders.ts';
 
 const sale = factsOf({
   seatCount: 2,
@@ -46,4 +46,12 @@ it('only warns of the rejections that have repaired a known loss', () => {
   const facts = shop(rejected, [], 2);
   expect(checkLostOrders(facts)).toEqual([]);
   expect(lostOrderWarnings(facts)).toEqual([expect.stringMatching(/^1 accepted order was rejected/)]);
+});
+
+it('finds those rejections with a journal too, and counts a repeated request once', () => {
+  const journal = [...sale.journal!, ...sale.journal!];
+  const facts = { ...shop(rejected, [], 2), accepted: [], journal };
+  expect(repairedLosses(facts)).toMatchObject([{ ids: [order.orderId, ...order.reservationIds] }]);
+  expect(lostOrderWarnings(facts)).toHaveLength(1);
+  expect(repairedLosses({ ...shop(reservations, [], 2), accepted: [], journal })).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Compares the responses that Redis keeps for retries with the log and the database. This needs no journal. */
 import { eventIdOf } from '@seatlog/booking';
-import type { AuditFacts } from '../facts.ts';
+import type { AcceptedFact, AuditFacts } from '../facts.ts';
 import { type Violation, violation } from '../violation.ts';
 
 interface LostOrder {
@@ -13,21 +13,36 @@ interface LostOrder {
 
 export function checkLostOrders(facts: AuditFacts): readonly Violation[] {
   const isExplained = lacksRecords(facts);
-  return findLostOrders(facts).flatMap(({ orderId, missing, isRejected }) => {
-    const ids = [orderId, ...missing];
-    if (!isRejected)
-      return violation(
-        'accepted-lost',
-        `Order ${orderId} was accepted, but neither the log nor the database has it`,
-        ids,
-      );
-    if (isExplained) return [];
-    return violation('accepted-not-in-log', `Order ${orderId} was accepted, and rejected because the log lost it`, ids);
-  });
+  return findLostOrders(facts, facts.accepted ?? [])
+    .filter(({ isRejected }) => !isRejected || !isExplained)
+    .map(violationOf);
+}
+
+/**
+ * The accepted orders, also those in the journal, that a worker has rejected to repair a known loss. The audit only warns
+ * of them, but their buyers have still lost them.
+ */
+export function repairedLosses(facts: AuditFacts): readonly Violation[] {
+  if (!lacksRecords(facts)) return [];
+  const ofJournal = (facts.journal ?? []).flatMap((entry) =>
+    entry.request === 'reserve' && entry.outcome.type === 'accepted' ? { ...entry, ...entry.outcome } : [],
+  );
+  // The API accepts a repeated request again, with the same order.
+  const accepted = new Map([...(facts.accepted ?? []), ...ofJournal].map((order) => [order.orderId, order]));
+  return findLostOrders(facts, [...accepted.values()])
+    .filter(({ isRejected }) => isRejected)
+    .map(violationOf);
+}
+
+function violationOf({ orderId, missing, isRejected }: LostOrder): Violation {
+  const ids = [orderId, ...missing];
+  return isRejected
+    ? violation('accepted-not-in-log', `Order ${orderId} was accepted, and rejected because the log lost it`, ids)
+    : violation('accepted-lost', `Order ${orderId} was accepted, but neither the log nor the database has it`, ids);
 }
 
 export function lostOrderWarnings(facts: AuditFacts): readonly string[] {
-  const count = lacksRecords(facts) ? findLostOrders(facts).filter(({ isRejected }) => isRejected).length : 0;
+  const count = repairedLosses(facts).length;
   if (count === 0) return [];
   const orders = count === 1 ? '1 accepted order was' : `${count} accepted orders were`;
   return [`${orders} rejected, because the log had lost or deleted records that the database lacked.`];
@@ -38,7 +53,7 @@ function lacksRecords({ database, log }: AuditFacts): boolean {
   return (database.logLosses ?? []).length > 0 || log.firstOffsets.values().some((offset) => offset > 0);
 }
 
-function findLostOrders({ accepted = [], database, log }: AuditFacts): LostOrder[] {
+function findLostOrders({ database, log }: AuditFacts, accepted: readonly AcceptedFact[]): LostOrder[] {
   if (accepted.length === 0) return [];
   const rows = new Map(database.reservations.map((row) => [row.reservationId, row]));
   const logged = new Set(log.reservationEvents.map(({ value }) => value.reservationId));
