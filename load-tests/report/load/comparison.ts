@@ -8,13 +8,15 @@ import { type LoadOutcome, mainAttempt, outcomeOfRun, outcomeOfValue } from '../
 import { median } from '../../engine/statistics/median.ts';
 import { isNever } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { formatInterval, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
+import { formatInterval, formatNumber, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
-import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText, wasJudged } from './verdict.ts';
+import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText, wasJudged, were } from './verdict.ts';
 
 /** Fewer of these cost less. The values of any other setting have no order, such as those of acks. */
 const SIZES = ['workers', 'partitions', 'apis', 'brokers'] as const;
 const isSize = (name: string): boolean => SIZES.some((size) => size === name);
+/** A headline has room for the costs of this many values. */
+const MAX_NAMED_COSTS = 3;
 
 export interface ValueRow {
   /** Such as `--workers 4`. */
@@ -143,7 +145,7 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
   });
   const disturbed = tests.filter(({ disturbances }) => disturbances.length > 0).length;
   return [
-    [answerOf(run, comparison), fault, buyerSentence(tests)].filter(Boolean).join(' '),
+    [answerOf(run, comparison), fault, buyerSentence(tests), fault && costOfValues(values)].filter(Boolean).join(' '),
     ...ofValues,
     ...new Set(run.attempts.filter((one) => one.fault?.lostQuorum).flatMap(faultRemarks)),
     ...ratioSentences(values[0]?.value ?? '', ratios),
@@ -151,6 +153,16 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
       ? [`${disturbed} of ${plural(tests.length, 'test')} were disturbed, as the conditions say.`]
       : []),
   ];
+}
+
+/** The totals do not say which value has paid for a fault, and how. */
+function costOfValues(values: readonly ValueRow[]): string {
+  if (values.length > MAX_NAMED_COSTS || !values.some(({ buyers }) => buyers?.failed || buyers?.lost)) return '';
+  const costs = values.flatMap(({ value, buyers, lost }) => {
+    if (buyers === null || lost === null) return [];
+    return `With ${value}, ${formatNumber(buyers.failed)} failed and ${were(buyers.lost, 'lost')}.`;
+  });
+  return costs.join(' ');
 }
 
 function answerOf(run: Run, { values, answer }: Comparison): string {

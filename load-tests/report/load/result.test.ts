@@ -174,7 +174,7 @@ it('L8 all formats show the same number, and each chart is also a file', async (
 describe('a list', () => {
   const slowIf = (isSlow: boolean) => sale({}, isSlow ? 7000 : 300);
 
-  it('L8 names the smallest value that met all limits, and passes', () => {
+  it('L8, L22 names the smallest value that met all limits, and passes', () => {
     const run = syntheticList({ workers: [8, 4, 6] }, ({ workers }) => slowIf(workers < 6));
     expect(verdictOf(run)).toMatch(
       /^0 ✓ --workers 6 is the smallest value that met all limits\. Of 30,000 buyers in 3 tests.*With --workers 4: Missed: p99 to the ticket 7 s/,
@@ -211,6 +211,17 @@ describe('a list', () => {
     );
     for (const text of [terminalLoadReport(result), resultCsv(result), junitReport(result)])
       expect(text).toMatch(/8,?551/);
+  });
+
+  it('says in the headline whom a fault has cost with each value', () => {
+    const loss = { ...sale({ failed: 3, lost: 60 }), verdict: { lost: outcome(60, 'possible') } };
+    const run = syntheticList({ 'min-isr': [1, 2] }, (one) => ({
+      ...(one['min-isr'] === 1 ? loss : sale({ failed: 70 })),
+      fault,
+    }));
+    expect(loadResultOf(run).verdict[0]).toMatch(
+      /^Only --min-isr 2 .* With --min-isr 1, 3 failed and 60 were lost\. With --min-isr 2, 70 failed and 0 were lost\.$/,
+    );
   });
 
   it.each([

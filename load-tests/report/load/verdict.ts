@@ -113,6 +113,9 @@ export function addBuyers(tests: readonly Pick<Facts, 'buyers'>[]): Facts['buyer
   return { ticket, turnedAway, failed, lost: total('lost'), unfinished: total('unfinished') };
 }
 
+export const were = (count: number, what: string): string =>
+  `${formatNumber(count)} ${count === 1 ? 'was' : 'were'} ${what}`;
+
 /** A stored test without the outcomes of its buyers has those of its orders instead. */
 export function buyerSentence(tests: readonly Facts[]): string {
   const total = (read: (test: Facts) => number | null | undefined): number => sum(tests.map((test) => read(test) ?? 0));
@@ -121,8 +124,6 @@ export function buyerSentence(tests: readonly Facts[]): string {
     tests[0]?.rehearsal ? 'fan' : 'buyer',
   );
   const beginning = `Of ${all}${tests.length > 1 ? ` in ${tests.length} tests` : ''}`;
-  const were = (count: number, what: string): string =>
-    `${formatNumber(count)} ${count === 1 ? 'was' : 'were'} ${what}`;
   const isLossKnown = tests.every(({ orders }) => orders.lost !== null);
   const buyers = addBuyers(tests);
   if (buyers === null) {
