@@ -47,6 +47,19 @@ describe('the verdict of a sale', () => {
     ]);
   });
 
+  it.each([
+    ['outcome_unknown', false],
+    ['declined', true],
+  ])('P4: a refund that has failed as %s fails the sale: %s', (failure, fails) => {
+    const reference = 'pi_sim_0';
+    const orders = sound.database.orders.map((order) => ({ ...order, paymentReference: reference }));
+    const refund = { refundId: 'r', seatIds: [], amount: 1, retries: 0, failuresSeen: 0, since: 1, failure };
+    const payments = [{ orderId: '', reference, isDue: false, refunds: [{ ...refund, status: 'FAILED' as const }] }];
+    const provider = { asked: ['simulator'], notAsked: [], payments: [], orphansBefore: 0 } as const;
+    const facts = { ...sound, database: { ...sound.database, orders, payments }, provider };
+    expect(saleVerdict(facts, defaultSettings).violations.join().includes('money-differs')).toBe(fails);
+  });
+
   it('expects no events with mode=sync', () => {
     expect(saleVerdict(withoutEvents, { ...defaultSettings, mode: 'sync' })).toMatchObject({
       verdict: { lost: { found: 0 } },

@@ -1,5 +1,5 @@
 /** Turns the audit of a sale into a verdict. Pure. */
-import { isLive } from '@seatlog/booking';
+import { isLive, OUTCOME_UNKNOWN } from '@seatlog/booking';
 import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FaultRecord, Measurement } from '../../../engine/run-folder/attempt.ts';
@@ -79,7 +79,8 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
   const { violations } = audit(facts);
   const waiting = new Set(violations.flatMap(({ rule, ids }) => (rule === 'order-waiting' ? (ids[0] ?? []) : [])));
   const suspended = [...suspendedRules(settings, expected.lost), ...(waiting.size > 0 ? rulesOfIdleShop : [])];
-  const found = violations.filter(({ rule }) => !suspended.includes(rule));
+  const waitsForOperator = waitsForOperatorIn(facts);
+  const found = violations.filter((one) => !suspended.includes(one.rule) && !waitsForOperator(one));
   const lacksOnlyRow = lacksOnlyRowIn(facts);
   const isDamage = (one: Violation, damage: Damage): boolean =>
     damageRules[damage].includes(one.rule) && !lacksOnlyRow(one);
@@ -120,6 +121,13 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
 
 function waitingSentence(count: number): string {
   return `${count} ${count === 1 ? 'order is' : 'orders are'} in the log and still waiting for a worker.`;
+}
+
+/** The shop is right to leave a refund with an unknown outcome to an operator (P4), and a test has none. */
+function waitsForOperatorIn({ database: { payments = [] } }: AuditFacts): (violation: Violation) => boolean {
+  const waiting = payments.filter(({ refunds = [] }) => refunds.some(({ failure }) => failure === OUTCOME_UNKNOWN));
+  const references = new Set(waiting.map(({ reference }) => reference));
+  return ({ rule, ids }) => rule === 'money-differs' && references.has(ids[0] ?? '');
 }
 
 /** A worker has read such an order without storing it. That fails the audit, but the log can restore the order. */
