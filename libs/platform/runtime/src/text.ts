@@ -9,6 +9,7 @@ export {
 } from './text/addresses.ts';
 export { decodeText } from './text/decode-text.ts';
 export { FileContentError, InputError, inputAt, invalidValue, quoted } from './text/input-error.ts';
+export { isEncodedKey } from './text/encoded-key.ts';
 export { parseJson } from './text/json.ts';
 export { parseList, parseNumberList } from './text/lists.ts';
 export { type Bounds, parseBoolean, parseChoice, parseInteger, parseLong, parseNumber } from './text/numbers.ts';

@@ -1,5 +1,5 @@
 /** Merges the sources of the configuration into one text per config, in the spelling that Kafka's tools can read. */
-import { bareValue, trimSpaces } from '@seatlog/runtime';
+import { bareValue, isEncodedKey, trimSpaces } from '@seatlog/runtime';
 import { ConfigError } from './config-error.ts';
 import { brokerDefinitions } from './definitions.ts';
 import type { ConfigDefinition } from './value-types.ts';
@@ -31,7 +31,7 @@ function canonicalText(name: string, spelled: string, definition?: ConfigDefinit
   const text = name.endsWith('.password') ? trimSpaces(spelled) : bareValue(spelled);
   if (definition === undefined) return text;
   // The value of any other config can appear in a message, and in the response to DescribeConfigs.
-  if (definition.type !== 'password' && text.includes('PRIVATE KEY-----'))
+  if (definition.type !== 'password' && (text.includes('PRIVATE KEY-----') || isEncodedKey(text)))
     throw new ConfigError(name, 'has a private key as its value; put that into ssl.keystore.key');
   if (text === '' && definition.defaultText === null) return null;
   const parsed = definition.parse(text, true);

@@ -30,6 +30,7 @@ describe('a private key', () => {
 
   it.each([
     ['without backslashes', `node.id=1\nssl.keystore.key=${key}`, `${lines.length + 1} lines have no known name`],
+    ['as a path, without its first line', `ssl.keystore.location=${lines.join('\n')}`, 'has a private key'],
     ['as the whole file', lines.join('\n'), 'has no config of a broker'],
     ['as a path', `ssl.keystore.location=${key.trim().replaceAll('\n', '\\n\\\n')}`, 'has a private key'],
   ])('is not repeated if it is pasted %s', (_, content, expected) => {

@@ -1,7 +1,7 @@
 /** Reads and validates the security configs of one listener. All methods throw `ConfigError`. */
 import { createSecureContext } from 'node:tls';
 import { normalizePem, parseJaasOptions } from '@seatlog/kafka-protocol';
-import { InputError, readTextFile, type TlsSettings } from '@seatlog/runtime';
+import { InputError, isEncodedKey, readTextFile, type TlsSettings } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { ConfigError } from '../config/config-error.ts';
 import type { BrokerConfigValues } from '../config/definitions.ts';
@@ -125,7 +125,8 @@ export class ListenerConfig {
   }
 
   #readPemFile(name: ListenerConfigName, path: string): string {
-    if (path.includes('-----BEGIN')) throw this.invalid(name, 'must be the path of a file, and not its text');
+    if (path.includes('-----BEGIN') || isEncodedKey(path))
+      throw this.invalid(name, 'must be the path of a file, and not its text');
     try {
       return readTextFile(path);
     } catch (error) {

@@ -91,6 +91,8 @@ describe('security properties', () => {
     [{ ...sasl, KAFKA_SASL_MECHANISM: 'GSSAPI' }, 'KAFKA_SASL_MECHANISM is GSSAPI'],
     [{ ...sasl, KAFKA_SASL_USERNAME: 'a' }, 'KAFKA_SASL_PASSWORD is missing'],
     [{ ...sasl, KAFKA_SASL_JAAS_CONFIG: 'M required password="secret;' }, /KAFKA_SASL_JAAS_CONFIG is malformed$/],
+    [{ ...sasl, KAFKA_SSL_KEY_LOCATION: 'MIIE'.repeat(16) }, /KAFKA_SSL_KEY_LOCATION has the text of a file$/],
+    [{ ...sasl, KAFKA_SSL_KEY_LOCATION: btoa('-----BEGIN PRIVATE KEY-----') }, /has the text of a file$/],
     [{ ...sasl, KAFKA_SSL_CA_LOCATION: '/missing.pem' }, 'KAFKA_SSL_CA_LOCATION cannot be read'],
     [{ ...sasl, KAFKA_SSL_CA_LOCATION: `${import.meta.dirname}/types.ts` }, 'is not a PEM file'],
   ])('name the invalid variable (%#)', (environment, message) => {

@@ -1,6 +1,6 @@
 /** Reads `ssl` and `sasl` from the config names of Kafka's Java client and of librdkafka. */
 import { normalizePem, parseJaasOptions } from '@seatlog/kafka-protocol';
-import { bareValue, decodeText, InputError } from '@seatlog/runtime/text';
+import { bareValue, decodeText, InputError, isEncodedKey } from '@seatlog/runtime/text';
 import type { KafkaClientError } from '../errors.ts';
 import { processEnvironment, readFile, type TlsOptions } from '../node-ports.ts';
 import { invalidOption } from '../options.ts';
@@ -133,7 +133,8 @@ class SecurityProperties {
   #file(name: string): Buffer | undefined {
     const path = this.#text(name);
     // The error of the file system would repeat the text, which can be a private key.
-    if (path?.includes('-----BEGIN')) throw this.#invalid(name, 'has the text of a file', 'give its path');
+    if (path?.includes('-----BEGIN') || isEncodedKey(path ?? ''))
+      throw this.#invalid(name, 'has the text of a file', 'give its path');
     try {
       return path === undefined ? undefined : readFile(path);
     } catch (error) {
