@@ -257,3 +257,11 @@ describe('a single node', () => {
     expect(cluster.messages(1)).toContain('Unclean leader election: acknowledged records may be missing');
   });
 });
+
+it('F26: a controller continues if a snapshot replaces records for which a fetch has been waiting', async () => {
+  const settings = { 'metadata.log.max.record.bytes.between.snapshots': '1' };
+  await using cluster = await new MemoryCluster({ voters: [10], brokers: [1, 2], settings }).startAll();
+  expect(await cluster.createTopic(1, 'seats', [[1, 2]])).toBe(0);
+  await cluster.until(() => cluster.haveSameMetadata([10, 1, 2]), 'all have the same metadata');
+  expect(cluster.node(10).fatal).toEqual([]);
+});

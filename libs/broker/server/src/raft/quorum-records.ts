@@ -16,6 +16,8 @@ function withBatches(
   { fromOffset, toOffset, maxBytes }: LogReadRequest,
   log: MetadataLog,
 ): ResponseToSend {
+  // A snapshot has replaced these records since the replica decided to send them. The next fetch gets that snapshot.
+  if (fromOffset < log.logStartOffset) return { api, body };
   const { records } = log.read(fromOffset, maxBytes, toOffset);
   const responses = body.responses.map((topic) => ({
     ...topic,
