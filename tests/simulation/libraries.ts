@@ -3,7 +3,8 @@ import type { SimulationOptions, SimulationResult } from '@seatlog/simulation';
 
 /** Entry points of the simulations. Those that run whole brokers are part of their test code. */
 const ENTRY_POINTS = {
-  replication: 'libs/testing/simulation/src/index.ts',
+  nodes: 'libs/broker/server/src/lifecycle/testing/simulation.ts',
+  cores: 'libs/testing/simulation/src/index.ts',
   transactions: 'libs/broker/server/src/transactions/testing/simulation.ts',
   groups: 'libs/broker/server/src/groups/testing/simulation.ts',
   operations: 'libs/broker/server/src/replicas/testing/simulation.ts',

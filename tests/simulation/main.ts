@@ -7,11 +7,13 @@ import { runMutants } from './mutants/mutant-run.ts';
 import { runSeeds } from './seed-pool.ts';
 import type { FailedSeed } from './seed-worker.ts';
 
-const USAGE = `npm run simulate -- --seed N [--events N] [--trace]        runs one seed and prints its trace hash
-npm run simulate -- --seeds N [--from N] [--jobs N] [--events N]  runs many seeds
-npm run simulate -- --mutant ID | --mutants all|transactions|groups|operations [--seeds N] [--jobs N]
-With --transactions or --groups, seeds run the simulation of transactions or consumer groups on whole brokers.
-With --operations, an operator moves, trims and recreates the partitions of whole brokers.
+const USAGE = `npm run simulate -- --seed N [--trace]               runs one seed and prints its trace hash
+npm run simulate -- --seeds N [--from N] [--jobs N]  runs many seeds
+npm run simulate -- --mutant ID | --mutants all|nodes|transactions|groups|operations [--seeds N] [--jobs N]
+Seeds run whole nodes and real clients, while nodes, disks and connections fail.
+With --transactions or --groups, the clients use transactions or the consumer protocol, and one broker fails at a time.
+With --operations, an operator moves, trims and recreates the partitions.
+With --cores [--events N], only the log, replication and the quorum run, with corruption, compaction and faulty clocks.
 `;
 
 const { values } = parseArgs({
@@ -25,6 +27,7 @@ const { values } = parseArgs({
     transactions: { type: 'boolean', default: false },
     groups: { type: 'boolean', default: false },
     operations: { type: 'boolean', default: false },
+    cores: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     mutants: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -42,8 +45,8 @@ function parseWholeNumber(name: string, text: string): number {
 
 const events = parseWholeNumber('events', values.events);
 const jobs = Math.max(1, parseWholeNumber('jobs', values.jobs));
-const simulation = (['transactions', 'groups', 'operations'] as const).find((name) => values[name]);
-const library = libraryPath(simulation ?? 'replication');
+const simulation = (['transactions', 'groups', 'operations', 'cores'] as const).find((name) => values[name]);
+const library = libraryPath(simulation ?? 'nodes');
 
 async function runOne(seed: number): Promise<boolean> {
   const { simulate } = (await import(library)) as SimulationLibrary;

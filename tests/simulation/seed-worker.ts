@@ -36,7 +36,7 @@ async function run({ from, count, events, untilFailure }: SeedRange): Promise<Ra
   const failures: FailedSeed[] = [];
   const sums = { seeds: 0, events: 0, elections: 0, acknowledged: 0 };
   for (let seed = from; seed < from + count; seed++) {
-    const result = await simulate({ seed, events });
+    const result = await Promise.try(simulate, { seed, events }).catch(failedStart);
     sums.seeds += 1;
     sums.events += result.events;
     sums.elections += result.elections;
@@ -46,6 +46,12 @@ async function run({ from, count, events, untilFailure }: SeedRange): Promise<Ra
     if (untilFailure) break;
   }
   return { ...sums, failures, milliseconds: cpuTimeSince(startUsage) };
+}
+
+/** A simulation reports its own failures once its cluster has started. */
+function failedStart(error: unknown) {
+  const failure = { invariant: 'the cluster starts', message: String(error) };
+  return { events: 0, elections: 0, acknowledged: 0, traceHash: 'none', failure };
 }
 
 function cpuTimeSince(startUsage: NodeJS.CpuUsage): number {

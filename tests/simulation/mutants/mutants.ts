@@ -3,6 +3,7 @@ import { compactionMutants } from './compaction-mutants.ts';
 import { controllerMutants } from './controller-mutants.ts';
 import { diskMutants } from './disk-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
+import { nodeMutants } from './node-mutants.ts';
 import { quorumMutants } from './quorum-mutants.ts';
 import { replicationMutants } from './replication-mutants.ts';
 import { sessionMutants } from './session-mutants.ts';
@@ -19,11 +20,12 @@ export interface Mutant {
   readonly replace: string;
   /** Scenario that detects the mutant, if seeds are unlikely to. */
   readonly scenario?: string;
-  /** Default `replication`. */
+  /** Default `cores`. */
   readonly simulation?: SimulationName;
 }
 
 export const mutants: readonly Mutant[] = [
+  ...nodeMutants,
   ...replicationMutants,
   ...controllerMutants,
   ...compactionMutants,

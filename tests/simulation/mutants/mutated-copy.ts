@@ -19,7 +19,7 @@ export class MutatedCopy implements Disposable {
 
   constructor(mutant: Mutant) {
     this.folder = path.join(repository, '.cache', 'mutants', `${mutant.id}-${process.pid}`);
-    this.library = libraryPath(mutant.simulation ?? 'replication', this.folder);
+    this.library = libraryPath(mutant.simulation ?? 'cores', this.folder);
     fs.rmSync(this.folder, { recursive: true, force: true });
     const scope = path.join(this.folder, 'node_modules', '@seatlog');
     fs.mkdirSync(scope, { recursive: true });

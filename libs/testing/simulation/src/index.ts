@@ -1,6 +1,6 @@
 /**
- * @seatlog/simulation runs the state machines of brokers and controllers on one seeded event queue. It injects faults
- *   into disks, networks, clocks and processes, and checks invariants after every event.
+ * @seatlog/simulation (`npm run simulate -- --cores`) runs the state machines of brokers and controllers on one seeded
+ * event queue. It injects faults into disks, networks, clocks and processes, and checks invariants after every event.
  *
  * The log, replication, the quorum and the record batches are the real code. Handlers, the file system and the network
  * are simulated. At the end, all faults are repaired, and the cluster must converge. tests/simulation/scenarios scripts

@@ -1,12 +1,11 @@
 /**
- * Faults of whole nodes, drawn from a seed: nodes are killed, stopped, paused and restarted, and the network is cut in
- * some directions. If only a process dies, all its writes survive; if its machine loses power, unflushed writes may be
- * lost.
+ * Faults of whole nodes, drawn from a seed: nodes are killed, paused and restarted. If only a process dies, all its
+ * writes survive; if its machine loses power, unflushed writes may be lost.
  */
 import type { SeededRandom } from '@seatlog/runtime/testing';
 import type { MemoryCluster } from './memory-cluster.ts';
 
-export type Death = 'process' | 'power';
+type Death = 'process' | 'power';
 
 export class NodeFaults {
   /** The actions so far, to debug a seed that fails. */
@@ -48,40 +47,8 @@ export class NodeFaults {
     await this.#cluster.advance(this.#random.below(this.isWhole ? 3000 : 7000));
   }
 
-  /** Causes or repairs any one fault, however many others there are. */
-  async disturbAny(death: Death): Promise<void> {
-    const all = this.#cluster.nodes.map(({ id }) => id);
-    const node = this.pick(all);
-    const isUp = this.running.includes(node);
-    const isActive = isUp && !this.paused.has(node);
-    switch (this.#random.below(10)) {
-      case 0:
-      case 1:
-        return isUp ? this.kill(node, death) : undefined;
-      case 2:
-        return isActive ? this.#pause(node) : undefined;
-      case 3:
-        if (!isActive) return;
-        this.scenario.push(`stop ${node}`);
-        return this.#cluster.stop(node);
-      case 4:
-        return this.#resumeAll();
-      case 5:
-        return this.#cut(node, this.pick(all.filter((id) => id !== node)));
-      case 6:
-        this.scenario.push('heal');
-        return this.#cluster.cuts.heal();
-      case 7:
-        if (this.#random.oneIn(3)) for (const id of this.running) this.kill(id, death);
-        return;
-      default:
-        if (this.#down.length > 0) this.#start(this.pick(this.#down));
-    }
-  }
-
-  /** Heals the network, and waits until all nodes run again. Time only advances if one has to start. */
+  /** Waits until all nodes run again. Time only advances if one has to start. */
   async repair(): Promise<void> {
-    this.#cluster.cuts.heal();
     this.#resumeAll();
     for (const id of this.#down) this.#start(id);
     if (this.#starting.size > 0) await this.#cluster.wait(Promise.all(this.#starting.values()));
@@ -103,12 +70,6 @@ export class NodeFaults {
       this.#cluster.resume(id);
     }
     this.paused.clear();
-  }
-
-  #cut(node: number, other: number): void {
-    this.scenario.push(`cut ${node} to ${other}`);
-    this.#cluster.cuts.cut(node, other);
-    if (this.#random.oneIn(2)) this.#cluster.cuts.cut(other, node);
   }
 
   #start(id: number): void {

@@ -33,6 +33,8 @@ export function spawnClient(
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
     connectTimeoutMs: REQUEST_TIMEOUT_MS,
     retryBackoffMaxMs: 300,
+    // Brokers are unreachable on purpose.
+    onWarning: () => {},
     ports: {
       clock,
       random: new SeededRandom(random.uint32()),

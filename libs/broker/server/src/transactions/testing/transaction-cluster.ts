@@ -14,7 +14,7 @@ export const LAG_TIME_MS = 1500;
 /** The first leader of each partition. Broker 1 coordinates all transactions, and broker 3 all groups. */
 const LEADERS = { [TRANSACTION_STATE_TOPIC]: [1], [GROUP_OFFSETS_TOPIC]: [3], in: [1, 2], out: [2, 3] };
 
-const SETTINGS = {
+export const SETTINGS = {
   'broker.session.timeout.ms': '1000',
   'broker.heartbeat.interval.ms': '300',
   'replica.lag.time.max.ms': String(LAG_TIME_MS),

@@ -1,0 +1,135 @@
+/**
+ * Real clients, and what they may see:
+ *
+ * - Idempotent producers with acks=all. Their acknowledged records are committed, in the order in which they were sent.
+ * - In some seeds, a producer with acks=1, whose records let the logs diverge.
+ * - A consumer group, which reads only committed records, and in the end has read all of them.
+ */
+import assert from 'node:assert/strict';
+import type { KafkaClient, Producer } from '@seatlog/kafka-client';
+import type { SeededRandom } from '@seatlog/runtime/testing';
+import { spawnClient } from '../../transactions/testing/client-process.ts';
+import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import type { ClusterChecker } from './cluster-checker.ts';
+import type { PartitionChecker } from './partition-checker.ts';
+import { PARTITIONS, pick, TOPIC } from './profile.ts';
+
+const LIMITS = { deliveryTimeoutMs: 6000, maxBlockMs: 2000 };
+const REJOIN_MS = 500;
+
+interface Writer {
+  readonly producer: Producer;
+  readonly isIdempotent: boolean;
+  /** By partition: the acknowledged record that was sent last. */
+  readonly latest: Map<number, { readonly number: number; readonly offset: number }>;
+}
+
+export class Clients {
+  acknowledged = 0;
+  isWriting = true;
+  writesInFlight = 0;
+  readonly #cluster: TransactionCluster;
+  readonly #checker: ClusterChecker;
+  readonly #random: SeededRandom;
+  readonly #trace: (line: string) => void;
+  readonly #writers: readonly Writer[];
+  readonly #readValues = new Set<string>();
+  #sent = 0;
+
+  constructor(
+    cluster: TransactionCluster,
+    checker: ClusterChecker,
+    random: SeededRandom,
+    trace: (line: string) => void,
+  ) {
+    this.#cluster = cluster;
+    this.#checker = checker;
+    this.#random = random;
+    this.#trace = trace;
+    this.#writers = [true, random.oneIn(2)].map((isIdempotent, index) => {
+      const { client } = spawnClient(cluster, random, `producer-${index}`);
+      const producer = client.producer({ ...LIMITS, acks: isIdempotent ? 'all' : 1, enableIdempotence: isIdempotent });
+      return { producer, isIdempotent, latest: new Map() };
+    });
+    for (const writer of this.#writers) this.#keepWriting(writer, 50 + random.below(300));
+    const groupProtocol = pick(random, ['classic', 'consumer'] as const);
+    for (const name of ['member-0', 'member-1']) this.#join(spawnClient(cluster, random, name).client, groupProtocol);
+  }
+
+  /** Returns whether an idempotent producer gets an acknowledgement from each partition. */
+  async writeToAll(): Promise<boolean> {
+    const writer = this.#writers[0] as Writer;
+    return (await Promise.all(PARTITIONS.map((partition) => this.#write(writer, partition)))).every(Boolean);
+  }
+
+  hasGroupRead({ history }: PartitionChecker, fromOffset: number): boolean {
+    return history.entries().every(([offset, { value }]) => offset < fromOffset || this.#readValues.has(value));
+  }
+
+  #keepWriting(writer: Writer, maxPauseMs: number): void {
+    if (!this.isWriting) return;
+    const partition = pick(this.#random, PARTITIONS);
+    for (let count = this.#random.below(3); count >= 0; count -= 1) void this.#write(writer, partition);
+    this.#cluster.clock.schedule(this.#random.below(maxPauseMs), () => this.#keepWriting(writer, maxPauseMs));
+  }
+
+  async #write({ producer, isIdempotent, latest }: Writer, partition: number): Promise<boolean> {
+    const number = this.#sent++;
+    const value = `record ${number}`;
+    this.writesInFlight += 1;
+    const written = await producer
+      .send({ topic: TOPIC, partition, value })
+      .catch((error: unknown) => this.#trace(`${value} gets ${String(error)}`));
+    this.writesInFlight -= 1;
+    if (written === undefined || !isIdempotent) return false;
+    const { offset } = written;
+    this.acknowledged += 1;
+    this.#trace(`${value} is in ${TOPIC}-${partition} at ${offset}`);
+    this.#checkSoon(partition, ({ history, mayHaveDuplicates }) => {
+      assert(history.get(offset)?.value === value, `acknowledged records are committed: ${value} at ${offset}`);
+      const other = latest.get(partition) ?? { number: -1, offset: -1 };
+      assert(
+        mayHaveDuplicates || number > other.number === offset > other.offset,
+        `records keep their order: ${value}`,
+      );
+      if (number > other.number) latest.set(partition, { number, offset });
+    });
+    return true;
+  }
+
+  /** A member that fails is replaced, like a service that is restarted. */
+  #join(client: KafkaClient, groupProtocol: 'classic' | 'consumer'): void {
+    const member = client.consumer({
+      groupId: 'readers',
+      topics: [TOPIC],
+      groupProtocol,
+      isolationLevel: pick(this.#random, ['read_committed', 'read_uncommitted'] as const),
+      ...(groupProtocol === 'classic' && { sessionTimeoutMs: 2000, heartbeatIntervalMs: 300, maxPollIntervalMs: 5000 }),
+    });
+    member
+      .run({
+        handler: ({ partition, offset, value: bytes }) => {
+          const value = Buffer.from(bytes ?? []).toString();
+          this.#readValues.add(value);
+          this.#checkSoon(partition, ({ history }) =>
+            assert(
+              history.get(offset)?.value === value,
+              `consumers read only committed records: ${value} at ${offset}`,
+            ),
+          );
+        },
+      })
+      .catch((error: unknown) => {
+        this.#trace(`a member gets ${String(error)}`);
+        this.#cluster.clock.schedule(REJOIN_MS, () => this.#join(client, groupProtocol));
+      });
+  }
+
+  /** Checks before the time advances. A leader that has just started is observed by then. */
+  #checkSoon(partition: number, check: (checker: PartitionChecker) => void): void {
+    this.#cluster.clock.schedule(0, () => {
+      const checker = this.#checker.partitions.get(`${TOPIC}-${partition}`);
+      if (checker?.mayHaveLostRecords === false) this.#checker.attempt(() => check(checker));
+    });
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Observes the running nodes. It checks each metadata image that they commit, and passes each step of a replica to the
+ * checker of its partition. Broken invariants are collected, because a node would catch an exception.
+ */
+import assert from 'node:assert/strict';
+import { apis, type RequestOf } from '@seatlog/kafka-protocol';
+import {
+  emptyImage,
+  isActive,
+  isReplicaOffline,
+  type MetadataImage,
+  NO_LEADER,
+  type PartitionImage,
+} from '@seatlog/metadata-quorum';
+import type { RunningNode } from '../../node-options.ts';
+import type { ReadablePartition } from '../../replicas/readable-partition.ts';
+import type { InterceptedRequest } from '../../requests/request-interceptor.ts';
+import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import { isBelowMinIsr, type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
+import { PARTITIONS, type Profile, TOPIC } from './profile.ts';
+
+export class ClusterChecker implements ObservedBrokers {
+  readonly errors: unknown[] = [];
+  readonly partitions = new Map<string, PartitionChecker>();
+  readonly startingNodes = new Set<number>();
+  /** Brokers whose disks may have lost records. */
+  readonly lossyBrokers = new Set<number>();
+  /** The latest image that any node has committed. */
+  image: MetadataImage = emptyImage;
+  readonly #cluster: TransactionCluster;
+  readonly #profile: Profile;
+  readonly #trace: (line: string) => void;
+  readonly #observed = new Map<number, RunningNode>();
+  /** By epoch of the quorum. */
+  readonly #controllers = new Map<number, number>();
+  /** The brokers and partitions of the image at each offset, as JSON. */
+  readonly #images = new Map<number, string>();
+  /** No record from this offset on can be on the disk of the replica. */
+  readonly #syncedOffsets = new WeakMap<ReadablePartition, number>();
+
+  constructor(cluster: TransactionCluster, profile: Profile, trace: (line: string) => void) {
+    this.#profile = profile;
+    this.#cluster = cluster;
+    this.#trace = trace;
+  }
+
+  get isAnyStarting(): boolean {
+    return this.startingNodes.size > 0;
+  }
+
+  replica(broker: number, topic: string, index: number): ReadablePartition | undefined {
+    const replica = this.#observed.has(broker)
+      ? this.#cluster.services(broker)?.replicas.partition(topic, index)
+      : undefined;
+    // A broker that shuts down stops its replicas before it closes their logs.
+    return replica?.describeReplication().role === 'idle' ? undefined : replica;
+  }
+
+  /** Observes a node that has started, until `forget`. */
+  observe(id: number): void {
+    const { running } = this.#cluster.node(id);
+    assert(running !== null);
+    this.#observed.set(id, running);
+    const { quorum } = running;
+    const replicas = this.#cluster.services(id)?.replicas;
+    const whileObserved = (check: () => void): void => {
+      if (this.#observed.get(id) === running) this.attempt(check);
+    };
+    const checkReplica = (replica: ReadablePartition): void => {
+      // The log of a removed replica is closed.
+      if (this.replica(id, replica.topic, replica.index) !== replica) return;
+      if (this.#profile.syncs) this.#checkSynced(id, replica);
+      this.partitions.get(`${replica.topic}-${replica.index}`)?.check(id, replica);
+    };
+    const checkNode = (): void => {
+      this.#checkImage(id, quorum.image);
+      for (const replica of replicas?.partitions() ?? []) checkReplica(replica);
+    };
+    quorum.subscribe(() => whileObserved(checkNode));
+    quorum.onLeaderChange((leader) => whileObserved(() => this.#checkController(leader.id, leader.epoch)));
+    replicas?.observe({ onEffects: (replica) => whileObserved(() => checkReplica(replica)), onRefused: () => {} });
+    whileObserved(checkNode);
+  }
+
+  /** Called when the disk of a node syncs a file. */
+  onSync(id: number, path: string): void {
+    const [, topic = '', index] = /([^/]+)-(\d+)\/\d+\.log$/.exec(path) ?? [];
+    const replica = this.replica(id, topic, Number(index));
+    if (replica !== undefined) this.#syncedOffsets.set(replica, replica.log.nextAppendOffset);
+  }
+
+  forget(id: number): void {
+    this.#observed.delete(id);
+  }
+
+  /** R17: makes a request check that it writes nothing with acks=all while an ISR is below its minimum. */
+  watched(id: number, request: InterceptedRequest): InterceptedRequest {
+    if (request.api !== apis.produce || (request.body as RequestOf<typeof apis.produce>).acks !== -1) return request;
+    const handle: InterceptedRequest['handle'] = (respond) => {
+      const refusing = PARTITIONS.flatMap((index) => this.replica(id, TOPIC, index) ?? []).filter(isBelowMinIsr);
+      const ends = (): string => refusing.map(({ log }) => log.nextAppendOffset).join();
+      const before = ends();
+      request.handle(respond);
+      this.attempt(() =>
+        assert(ends() === before, `nothing is written with acks=all below min.insync.replicas: broker ${id}`),
+      );
+    };
+    return { ...request, handle };
+  }
+
+  attempt(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.errors.push(error);
+    }
+  }
+
+  /** F2: a replica reports and acknowledges only the records below its log end. */
+  #checkSynced(id: number, replica: ReadablePartition): void {
+    const { topic, index, logStartOffset, logEndOffset, log } = replica;
+    const synced = Math.max(logStartOffset, this.#syncedOffsets.getOrInsert(replica, log.nextAppendOffset));
+    assert(logEndOffset <= synced, `records count only after their sync: ${topic}-${index} on broker ${id}`);
+  }
+
+  #checkController(id: number, epoch: number): void {
+    if (id !== NO_LEADER) assert(this.#controllers.getOrInsert(epoch, id) === id, `one controller per epoch: ${epoch}`);
+  }
+
+  #checkImage(id: number, image: MetadataImage): void {
+    const contents = JSON.stringify([
+      [...image.brokers.values()].map(({ epoch, fenced }) => `${epoch} ${fenced}`).sort(),
+      [...image.topics.keys()].sort().map((name) => image.topics.get(name)?.partitions.map(describe)),
+    ]);
+    const known = this.#images.getOrInsert(image.lastOffset, contents);
+    assert(known === contents, `committed metadata never changes: node ${id} has ${contents} instead of ${known}`);
+    if (image.lastOffset <= this.image.lastOffset) return;
+    this.image = image;
+    for (const { name, partitions } of image.topics.values()) {
+      for (const partition of partitions) {
+        const checker = this.partitions.getOrInsertComputed(
+          `${name}-${partition.index}`,
+          () => new PartitionChecker(name, partition, this),
+        );
+        const previous = checker.image;
+        checker.image = partition;
+        if (describe(partition) !== describe(previous)) this.#checkChange(checker, previous);
+        const areMembersActive = partition.isr.every((member) => isActive(image.brokers.get(member)));
+        assert(areMembersActive, `ISR members are active: ${checker.name} ${describe(partition)}`);
+      }
+    }
+  }
+
+  #checkChange(checker: PartitionChecker, previous: PartitionImage): void {
+    const { image: next, name } = checker;
+    const { leader, isr, elr, replicas } = next;
+    const expect = (holds: boolean, invariant: string): void =>
+      assert(holds, `${invariant}: ${name} from ${describe(previous)} to ${describe(next)}`);
+    this.#trace(`LEADS ${name} ${describe(next)}`);
+    expect(leader === NO_LEADER || isr.includes(leader), 'the leader is in the ISR');
+    expect(
+      isr.every((id) => replicas.includes(id) && !elr.includes(id)),
+      'ISR members are replicas outside the ELR',
+    );
+    expect(
+      isr.every((id) => previous.isr.includes(id) || !isReplicaOffline(next, id)),
+      'a new ISR member is online',
+    );
+    expect(
+      next.partitionEpoch > previous.partitionEpoch && next.leaderEpoch >= previous.leaderEpoch,
+      'epochs increase',
+    );
+    expect(leader === previous.leader || next.leaderEpoch > previous.leaderEpoch, 'a new leader has a new epoch');
+    if (next.leaderEpoch === previous.leaderEpoch) return;
+    // An image can have several changes, and so hide an election.
+    const isDirect = next.partitionEpoch === previous.partitionEpoch + 1;
+    const isUnclean = leader !== NO_LEADER && next.leaderRecoveryState === 1;
+    // The change that completes a reassignment can add a replica to the ISR and elect it.
+    const joining = previous.addingReplicas.length + previous.removingReplicas.length > 0 ? replicas : [];
+    const eligible = [NO_LEADER, ...previous.isr, ...previous.elr, ...joining];
+    expect(
+      !isDirect || isUnclean || eligible.includes(leader),
+      'an election from outside the ISR and the ELR is marked as unclean',
+    );
+    const isLossy = isDirect ? this.lossyBrokers.has(leader) : this.lossyBrokers.size > 0;
+    if ((isUnclean || !isDirect) && (isLossy || this.#profile.allowsUncleanElections))
+      checker.mayHaveLostRecords = true;
+  }
+}
+
+export function describe({
+  leader,
+  leaderEpoch,
+  partitionEpoch,
+  replicas,
+  isr,
+  elr,
+  lastKnownElr,
+}: PartitionImage): string {
+  const sets = `replicas ${replicas.join()} isr ${isr.join()} elr ${elr.join()} last ${lastKnownElr.join()}`;
+  return `epoch ${leaderEpoch}.${partitionEpoch} leader ${leader} ${sets}`;
+}

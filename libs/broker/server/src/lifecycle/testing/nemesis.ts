@@ -1,0 +1,173 @@
+/** Injects the faults of a profile, however many others there are. Each fault ends by itself after a random time. */
+import { apis } from '@seatlog/kafka-protocol';
+import { NO_LEADER, ResourceType } from '@seatlog/metadata-quorum';
+import type { SeededRandom } from '@seatlog/runtime/testing';
+import { BROKERS, type TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import type { ClusterChecker } from './cluster-checker.ts';
+import { Machine } from './machine.ts';
+import { type Fault, PARTITIONS, pick, type Profile, TOPIC, TRIMMED_PARTITION } from './profile.ts';
+
+const TIMEOUT_MS = 1000;
+
+export class Nemesis {
+  readonly #cluster: TransactionCluster;
+  readonly #checker: ClusterChecker;
+  readonly #profile: Profile;
+  readonly #random: SeededRandom;
+  readonly #trace: (line: string) => void;
+  readonly #machines: readonly Machine[];
+  /** Faults and requests of the operator that have not ended. */
+  #pending = 0;
+
+  constructor(
+    cluster: TransactionCluster,
+    checker: ClusterChecker,
+    profile: Profile,
+    random: SeededRandom,
+    trace: (line: string) => void,
+  ) {
+    this.#cluster = cluster;
+    this.#checker = checker;
+    this.#profile = profile;
+    this.#random = random;
+    this.#trace = trace;
+    this.#machines = cluster.nodes.map((node) => new Machine(node, cluster, checker, random, trace));
+  }
+
+  get hasEnded(): boolean {
+    return this.#pending === 0 && this.#machines.every(({ isHealthy }) => isHealthy);
+  }
+
+  inject(): void {
+    const random = this.#random;
+    const fault = pick(random, this.#profile.faults);
+    const leader = this.#checker.partitions.get(`${TOPIC}-${pick(random, PARTITIONS)}`)?.image.leader;
+    const leading = this.#machines.find(({ node }) => node.id === leader);
+    const victim = leading !== undefined && random.oneIn(2) ? leading : pick(random, this.#machines);
+    const durationMs = random.below(random.oneIn(4) ? 200 : this.#profile.maxFaultMs);
+    this.#trace(`FAULT ${fault} at ${victim.node.id} for ${durationMs} ms`);
+    this.#actions(victim, durationMs)[fault]();
+  }
+
+  /** A reassignment can remove the last known leader. Only an operator can then give the partition another. */
+  electWhereNoReplicaIsEligible(): void {
+    for (const checker of this.#checker.partitions.values()) {
+      const { index, leader, isr, elr, lastKnownElr } = checker.image;
+      if (leader !== NO_LEADER || isr.length + elr.length + lastKnownElr.length > 0) continue;
+      checker.mayHaveLostRecords = true;
+      const topicPartitions = [{ topic: checker.topic, partitions: [index] }];
+      this.#request(
+        this.#cluster.send(1, apis.electLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: TIMEOUT_MS }),
+      );
+    }
+  }
+
+  #actions(victim: Machine, durationMs: number): Record<Fault, () => void> {
+    const cluster = this.#cluster;
+    const { id, files } = victim.node;
+    const others = this.#machines.filter((machine) => machine !== victim).map(({ node }) => node.id);
+    const broker = BROKERS.includes(id) ? id : pick(this.#random, BROKERS);
+    return {
+      kill: () => this.#kill(victim, 'process', durationMs),
+      'power-cut': () => this.#kill(victim, 'power', durationMs),
+      'power-cut-all': () => {
+        for (const machine of this.#machines) this.#kill(machine, 'power', this.#random.below(durationMs));
+      },
+      stop: () => {
+        if (victim.isHealthy) void victim.stop(durationMs);
+      },
+      pause: () => {
+        if (!victim.isHealthy) return;
+        cluster.pause(id);
+        const { process } = victim.node;
+        this.#repairAfter(durationMs, () => process?.resume());
+      },
+      cut: () => this.#cut(id, [pick(this.#random, others)], durationMs),
+      isolate: () => this.#cut(id, others, durationMs),
+      'slow-disk': () => {
+        victim.slowness = 2 + this.#random.below(20);
+        this.#repairAfter(durationMs, () => (victim.slowness = 1));
+      },
+      'full-disk': () => {
+        victim.hasHadDiskFault = true;
+        files.capacityBytes = 0;
+        this.#repairAfter(durationMs, () => (files.capacityBytes = Infinity));
+      },
+      'disk-error': () => this.#failDisk(victim, durationMs),
+      reassign: () => this.#reassign(broker),
+      'elect-preferred': () =>
+        this.#request(
+          cluster.send(broker, apis.electLeaders, 2, { electionType: 0, topicPartitions: null, timeoutMs: TIMEOUT_MS }),
+        ),
+      'change-min-isr': () => this.#changeMinIsr(broker),
+      'delete-records': () => this.#deleteRecords(),
+    };
+  }
+
+  #kill(machine: Machine, type: 'process' | 'power', downMs: number): void {
+    if (machine.state !== 'up') return;
+    if (type === 'power' && !this.#profile.syncs) this.#checker.lossyBrokers.add(machine.node.id);
+    machine.kill(type, downMs);
+  }
+
+  #cut(id: number, others: readonly number[], durationMs: number): void {
+    const { cuts } = this.#cluster;
+    for (const other of others) {
+      if (!this.#random.oneIn(4)) cuts.cut(id, other);
+      if (!this.#random.oneIn(4)) cuts.cut(other, id);
+    }
+    this.#repairAfter(durationMs, () => cuts.heal());
+  }
+
+  /** Fails the next write or sync. */
+  #failDisk(machine: Machine, durationMs: number): void {
+    const failing = pick(this.#random, ['write', 'sync']);
+    machine.hasHadDiskFault = true;
+    machine.fault = ({ name, path }) => {
+      if (name !== failing) return undefined;
+      this.#trace(`FAULT a ${name} of ${path} fails at ${machine.node.id}`);
+      machine.fault = () => undefined;
+      this.#repairAfter(durationMs, () => (machine.needsRestart = true));
+      return { code: 'EIO' };
+    };
+    this.#repairAfter(durationMs, () => (machine.fault = () => undefined));
+  }
+
+  #reassign(broker: number): void {
+    const replicas = this.#random.shuffled(BROKERS).slice(this.#random.below(2));
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: pick(this.#random, PARTITIONS), replicas }] }];
+    this.#request(this.#cluster.send(broker, apis.alterPartitionReassignments, 0, { topics, timeoutMs: TIMEOUT_MS }));
+  }
+
+  #changeMinIsr(broker: number): void {
+    const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: String(1 + this.#random.below(3)) }];
+    const resources = [{ resourceType: ResourceType.TOPIC, resourceName: TOPIC, configs }];
+    this.#request(this.#cluster.send(broker, apis.incrementalAlterConfigs, 1, { resources, validateOnly: false }));
+  }
+
+  /** The new start of the log may be inside a batch. */
+  #deleteRecords(): void {
+    const checker = this.#checker.partitions.get(`${TOPIC}-${TRIMMED_PARTITION}`);
+    const leader = checker && this.#checker.replica(checker.image.leader, TOPIC, TRIMMED_PARTITION);
+    if (checker === undefined || leader === undefined) return;
+    checker.mayHaveDuplicates = true;
+    const offset = Math.max(0, leader.highWatermark - this.#random.below(10));
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: TRIMMED_PARTITION, offset }] }];
+    this.#request(this.#cluster.send(checker.image.leader, apis.deleteRecords, 2, { topics, timeoutMs: TIMEOUT_MS }));
+  }
+
+  #request(response: Promise<unknown>): void {
+    this.#pending += 1;
+    void response
+      .catch((error: unknown) => this.#trace(`the operator gets ${String(error)}`))
+      .then(() => (this.#pending -= 1));
+  }
+
+  #repairAfter(durationMs: number, repair: () => unknown): void {
+    this.#pending += 1;
+    this.#cluster.clock.schedule(durationMs, () => {
+      this.#pending -= 1;
+      repair();
+    });
+  }
+}

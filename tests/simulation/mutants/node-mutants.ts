@@ -1,0 +1,51 @@
+import type { Mutant } from './mutants.ts';
+
+const SERVER = 'libs/broker/server/src';
+
+/** Defects in the handlers and the code around them, which only whole nodes run. */
+const mutants: readonly Mutant[] = [
+  {
+    id: 'respond-before-sync',
+    rule: 'F2: a broker that syncs each record responds only after the sync',
+    file: `${SERVER}/config/log-config.ts`,
+    find: "flushMessages: orInfinity(topic['flush.messages']),",
+    replace: 'flushMessages: 2,',
+  },
+  {
+    id: 'acknowledge-below-min-isr',
+    rule: 'R17: a partition has the min.insync.replicas of its topic',
+    file: `${SERVER}/replicas/partition.ts`,
+    find: "minInsyncReplicas: this.#config['min.insync.replicas'],",
+    replace: 'minInsyncReplicas: 1,',
+  },
+  {
+    id: 'handle-all-as-one',
+    rule: 'R16: the Produce handler passes on acks=all',
+    file: `${SERVER}/handlers/00-produce.ts`,
+    find: "{ acks, timeoutMs, origin: 'client',",
+    replace: "{ acks: Math.abs(acks), timeoutMs, origin: 'client',",
+  },
+  {
+    id: 'miss-truncation',
+    rule: 'R24: a follower executes the truncation that it has decided on',
+    file: `${SERVER}/replicas/follower-writes.ts`,
+    find: 'log.truncateTo(offset, finish);',
+    replace: 'log.truncateTo(offset + 1, finish);',
+  },
+  {
+    id: 'duplicate-after-retry',
+    rule: 'F29: the sequence numbers of a client are checked',
+    file: `${SERVER}/replicas/replica-manager.ts`,
+    find: "const FROM_CLIENT: AppendOptions = { origin: 'client' };",
+    replace: "const FROM_CLIENT: AppendOptions = { origin: 'broker' };",
+  },
+  {
+    id: 'fetch-beyond-high-watermark',
+    rule: 'R5: the Fetch handler reads only up to the bound of its client',
+    file: `${SERVER}/replicas/partition-fetch.ts`,
+    find: 'const bound = validation.isolation;',
+    replace: "const bound = 'log-end';",
+  },
+];
+
+export const nodeMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, simulation: 'nodes' }));
