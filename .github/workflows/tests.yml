@@ -1,4 +1,4 @@
-# Every test for each change, and the sweeps at their full sizes once a week.
+# Every test for each change, and the sweeps at their full sizes and with new seeds once a week.
 name: tests
 
 on:
@@ -41,6 +41,12 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc, cache: npm }
       - uses: ./.github/actions/test-programs
-      - name: Choose a new seed for the property tests
-        run: echo "PROPERTY_SEED=$(shuf -i 2-2147483647 -n 1)" | tee -a "$GITHUB_ENV" "$GITHUB_STEP_SUMMARY"
-      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" "PROPERTY_SEED=$PROPERTY_SEED" npm run test:long
+      # To repeat a failure, set the variables that the summary of the run lists.
+      - name: Choose new seeds
+        run: |
+          seed=$(shuf -i 2-1000000000 -n 1)
+          seeds="PROPERTY_SEED=$seed FAULT_SEED=$seed POWER_CUT_SEED=$seed DRILL_SEED=$seed"
+          seeds="$seeds CRASH_SEED=$seed CRASH_ROUNDS=25 RESTORE_SEEDS=$seed-$((seed + 499))"
+          echo "SEEDS=$seeds" >> "$GITHUB_ENV"
+          echo "$seeds" | tee -a "$GITHUB_STEP_SUMMARY"
+      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" $SEEDS npm run test:long

@@ -14,6 +14,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { createTestCluster } from './index.ts';
 
+const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
 const SEEDS = Number(process.env['CONSUMER_SEEDS'] ?? 8);
 const MAX_POLL_INTERVAL_MS = 8000;
 const PARTITIONS = [0, 1, 2];
@@ -173,7 +174,7 @@ async function simulate(seed: number, styles: readonly Style[]): Promise<string[
 }
 
 describe('a group with random handlers, rebalances, seeks and closes', () => {
-  it.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  it.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
     'K21: handles every record, and never commits past an unhandled one (seed %i)',
     async (seed) => {
       expect(await simulate(seed, STYLES)).toEqual([]);

@@ -9,7 +9,10 @@ import { simulate } from './testing/simulation.ts';
 
 const COORDINATOR = 3;
 
-it.each([1, 2, 3])('M3: each partition has one owner under the faults of seed %i', async (seed) => {
+const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
+const SEEDS = [FIRST_SEED, FIRST_SEED + 1, FIRST_SEED + 2];
+
+it.each(SEEDS)('M3: each partition has one owner under the faults of seed %i', async (seed) => {
   expect(await simulate({ seed })).toMatchObject({ failure: null });
 });
 

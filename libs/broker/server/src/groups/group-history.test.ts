@@ -11,13 +11,14 @@ import { SeatsCluster } from '../testing/seats-cluster.ts';
 import { GROUP_CLUSTER_SETTINGS, GroupClient, NOBODY } from './testing/group-client.ts';
 
 const NODES = [1, 2, 3];
+const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
 const SEEDS = Number(process.env['HISTORY_SEEDS'] ?? 2);
 const STEPS = 120;
 /** Longer than a node needs to notice that it was fenced. Until then it may return stale data. */
 const ZOMBIE_MS = 4000;
 
 describe('a group in a cluster with random faults', () => {
-  it.each(Array.from({ length: SEEDS }, (_, index) => 101 + index))(
+  it.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + 100 + index))(
     'F28: loses no acknowledged commit (seed %i)',
     async (seed) => {
       const settings = { ...GROUP_CLUSTER_SETTINGS, 'log.flush.interval.messages': '1' };

@@ -11,6 +11,7 @@ import { NodeFaults } from '../testing/node-faults.ts';
 import { SeatsCluster } from '../testing/seats-cluster.ts';
 
 const NODES = [1, 2, 3, 4];
+const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
 const SEEDS = Number(process.env['HISTORY_SEEDS'] ?? 2);
 const STEPS = 100;
 const SETTINGS = {
@@ -20,7 +21,7 @@ const SETTINGS = {
 };
 
 describe('a partition that is reassigned in an unstable cluster', () => {
-  it.each(Array.from({ length: SEEDS }, (_, index) => 1 + index))(
+  it.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
     'F20: loses no acknowledged record (seed %i)',
     async (seed) => {
       await using cluster = new SeatsCluster({ voters: [1, 2, 3], brokers: NODES, seed, settings: SETTINGS });

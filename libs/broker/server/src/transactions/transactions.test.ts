@@ -29,7 +29,8 @@ const titles: Record<ScenarioName, string> = {
 describe('transactions on three brokers', () => {
   it.each(Object.entries(titles).map(([name, title]) => [title, name]))('%s', (_, name) => scenarioNamed(name)?.());
 
-  const seeds = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 1) }, (_, index) => 1 + index);
+  const first = Number(process.env['FAULT_SEED'] ?? 1);
+  const seeds = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 1) }, (_, index) => first + index);
   it.each([...seeds, 911_994])('F30: process each input exactly once under the faults of seed %i', async (seed) => {
     expect(await simulate({ seed })).toMatchObject({ failure: null });
   });
