@@ -134,36 +134,3 @@ function noiseBand(reference: Figure | undefined, noise: number, max: number): C
   return html`<g class="band"><rect x="${position(from, max)}" y="-50%" width="${position(width, max)}" height="100%"/>
     <rect x="${position(reference.median, max)}" y="-50%" width="1" height="100%"/></g>`;
 }
-
-/** Shows the first main figure over two dimensions, with one table for each value of a third. */
-export function heatMap(summary: RunSummary): Content {
-  const {
-    plan,
-    cells,
-    mainFigures: [name],
-  } = summary;
-  const [down, across, facet, ...others] = plan.dimensions.toSorted(
-    (a, b) => Number(a.name === 'fault') - Number(b.name === 'fault') || b.values.length - a.values.length,
-  );
-  if (name === undefined || down === undefined || across === undefined || others.length > 0) return null;
-  const max = Math.max(...cells.map(({ figures }) => figures[name]?.median ?? 0));
-  const field = (cell: Cell | undefined): Markup => {
-    const value = cell?.figures[name]?.median;
-    if (value === undefined) return html`<td class="quiet">${cell === undefined ? '–' : whyMissing(cell)}`;
-    return html`<td style="--heat:${position(value / 2, max || 1)}">${formatValue(name, value)}`;
-  };
-  const facets = Map.groupBy(cells, (cell) => facet && cellLabel(plan, cell, [down.name, across.name]));
-  const tables = [...facets].map(([caption, group]) => {
-    const rows = down.values.map((y) => {
-      const row = across.values.map((x) =>
-        group.find(({ settings }) => settings[down.name] === y && settings[across.name] === x),
-      );
-      return html`<tr><th scope="row">${y}${row.map(field)}`;
-    });
-    return html`<table class="heat">${caption && html`<caption>${caption}</caption>`}
-      <thead><tr><th>${down.name}${across.values.map((value) => html`<th>${across.name}=${value}`)}<tbody>${rows}</table>`;
-  });
-  const title = `${capitalize(figureLabel(name))} by ${down.name} and ${across.name}`;
-  const guide = 'The stronger the colour of a field, the higher its median.';
-  return section({ title, guide, isWorthless: isWorthless(summary, name) }, scrollable(title, html`${tables}`));
-}

@@ -2,17 +2,10 @@
 import { type SettingName, settingDefinitions } from '../engine/plan/settings.ts';
 import type { GradeName } from '../engine/statistics/cell.ts';
 import { missedThresholds, type RunSummary } from '../engine/statistics/summarize-run.ts';
-import {
-  capacitySteps,
-  cpuTimes,
-  latencyByQuantile,
-  machineNoise,
-  partitionShares,
-  timelines,
-} from './detail-charts.ts';
-import { heatMap, intervalChart, verdictGrid } from './cell-charts.ts';
+import { capacitySteps, latencyByQuantile, timelines } from './detail-charts.ts';
+import { intervalChart, verdictGrid } from './cell-charts.ts';
 import { type Comparison, verdictChanges } from './compare-runs.ts';
-import { plural, simulatedIn } from './labels.ts';
+import { cellLabel, optional, plural, simulatedIn } from './labels.ts';
 import {
   type Content,
   foldedTable,
@@ -34,7 +27,7 @@ import {
   problems,
   runNotes,
 } from './sentences.ts';
-import { figureRows } from './tables.ts';
+import { cpuByProcess, figureRows } from './tables.ts';
 
 const MAX_LISTED_ATTEMPTS = 50;
 
@@ -69,10 +62,8 @@ export function htmlReport(summary: RunSummary): Markup {
     ${failures && html`<div class="notice bad">${failures}</div>`}
     ${grade.name === 'worthless' && plan.asks === 'speed' && html`<p class="notice warn">${gradeSentences(summary)}</p>`}
     <pre>${plan.command}</pre>`;
-  // Other charts include the total CPU time and the offered rate.
-  const charted = mainFigures.filter(
-    (name) => !['cpuMsPerThousand', 'offeredPerSecond'].includes(name) || plan.figures.includes(name),
-  );
+  // The chart of the acknowledged rate includes the offered one.
+  const charted = mainFigures.filter((name) => name !== 'offeredPerSecond' || plan.figures.includes(name));
   const intervals = cells.length > 1 ? charted.map((name) => intervalChart(summary, name)) : [];
   const subtitle = `${plan.run} · ${plural(cells.length, 'cell')} · ${plural(attempts.length, 'attempt')}`;
   return page(plan.question ?? plan.run, subtitle, introduction, [
@@ -81,8 +72,9 @@ export function htmlReport(summary: RunSummary): Markup {
     cells.length === 1 && allFigures(summary),
     timelines(summary),
     intervals,
-    heatMap(summary),
-    [latencyByQuantile, capacitySteps, cpuTimes, partitionShares, machineNoise].map((chart) => chart(summary)),
+    latencyByQuantile(summary),
+    capacitySteps(summary),
+    cpuTimes(summary),
     machineAndSettings(summary),
     setAside(summary),
     notMeasured(summary),
@@ -115,6 +107,21 @@ function allFigures(summary: RunSummary): Markup {
   return section(
     { title: 'Figures', guide, isWorthless },
     htmlTable('Figures', [['figure', 'value'], ...figureRows(summary)]),
+  );
+}
+
+function cpuTimes(summary: RunSummary): Content {
+  const { plan, cells, timedAttempts } = summary;
+  const processes = cpuByProcess(timedAttempts).map(([process]) => process);
+  if (processes.length === 0) return null;
+  const rows = cells.map((cell) => {
+    const times = new Map(cpuByProcess(timedAttempts.filter((attempt) => attempt.cell === cell.cell)));
+    return [cellLabel(plan, cell), ...processes.map((process) => optional(times.get(process)))];
+  });
+  const guide = 'Per 1,000 acknowledged records. It depends less on the number of cores than a rate does.';
+  return section(
+    { title: 'CPU time by process', guide, isWorthless: isTooNoisy(summary) },
+    foldedTable('Table of the processes, in ms', [['cell', ...processes], ...rows]),
   );
 }
 

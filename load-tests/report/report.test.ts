@@ -56,15 +56,13 @@ describe('the HTML report', () => {
       expect.arrayContaining([
         'What happened to the records',
         'p99 latency',
-        'p50 latency by partitions and acks',
         'Latency by quantile',
         'Second by second',
         'Latency as the rate increases',
         'CPU time by process',
-        'Records by partition',
-        'Noise during the run',
       ]),
     );
+    expect(page).toMatch(/Lost: \d+\. No leader for [\d.]+ s\. ISR: 3 → 2 → 3\./);
     expect(page.match(/⚠|NaN|undefined|Infinity/g)).toBeNull();
     expect(Buffer.byteLength(page)).toBeLessThan(300_000);
   });

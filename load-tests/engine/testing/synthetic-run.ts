@@ -133,10 +133,7 @@ export function runWithAllCharts(partitionCounts: readonly number[]): Run {
   };
   const run = syntheticRun(matrix, ({ acks, partitions, fault, round, place }) => {
     const jitter = 1 + 0.05 * Math.sin(round * place);
-    const measurement = {
-      ...withLatency(((acks === 'all' ? 3 : 1) + partitions / 10) * jitter),
-      recordsByPartition: Array.from({ length: partitions }, (_, index) => 100 + index),
-    };
+    const measurement = withLatency(((acks === 'all' ? 3 : 1) + partitions / 10) * jitter);
     if (fault === 'none') return measurement;
     const rates = [1000, 1000, 1000, 0, 0, 0, 4000, 1000, 1000, 1000];
     return {
