@@ -66,9 +66,6 @@ export function compareRuns(earlier: Run, later: Run, { anyway = false } = {}): 
     obstacles.length > 0 && `Speeds are not comparable, because ${listOf(obstacles, 'and')}.${hint}`,
     ratesDiffer && `Latencies are not comparable, because the runs offered different rates.${hint}`,
     changed.length > 0 && `The runs differ in ${listOf(changed, 'and')}.`,
-    before.plan.load !== undefined &&
-      after.plan.load !== undefined &&
-      'For load tests, seatlog load compare judges single runs too, and has an exit code.',
     ...simulationNotes(before, after),
     unmatched > 0 && `The comparison omits ${plural(unmatched, 'cell')} that only one run has.`,
     Math.min(before.plan.rounds, after.plan.rounds) < MIN_ROUNDS &&

@@ -30,7 +30,7 @@ export function keptFiles({ plan, attempts, capacities }: Run): Readonly<Record<
 function withoutDetails(attempt: Attempt): Attempt {
   const maxLag = figureOf(attempt, 'maxLag');
   const figures = maxLag === undefined ? attempt.figures : { ...attempt.figures, maxLag };
-  return { ...attempt, figures, series: [], confirmations: undefined, details: undefined };
+  return { ...attempt, figures, series: [], details: undefined };
 }
 
 function compactLine(data: unknown): string {

@@ -87,7 +87,7 @@ export function whyMissing({ attempts }: Cell): string {
   return attempts.some(({ saturated, rate }) => saturated === true && rate !== 'max') ? 'saturated' : '–';
 }
 
-/** Returns the median CPU time per 1,000 records or orders of each process, the largest first. */
+/** Returns the median CPU time per 1,000 records of each process, the largest first. */
 export function cpuByProcess(attempts: readonly Attempt[]): readonly (readonly [process: string, ms: number])[] {
   const times = attempts.flatMap(({ cpuMsPerThousand }) => Object.entries(cpuMsPerThousand));
   return [...Map.groupBy(times, ([process]) => process)]

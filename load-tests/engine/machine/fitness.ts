@@ -12,7 +12,6 @@ const MAX_SPREAD = 0.1;
 const FILE = 'fitness.json';
 
 export interface Fitness {
-  readonly measuredAt: string;
   readonly machine: MachineNoise;
   /** Typical deviation of the work done in a second from its median, as a fraction. */
   readonly spread: number;
@@ -36,7 +35,7 @@ export async function measureFitness(directory: string, seconds: number, signal:
   const spread = Math.hypot(...rates.map((rate) => rate / usual - 1)) / Math.sqrt(rates.length);
   const problems = [...machineSigns(machine, []).values()];
   if (spread > MAX_SPREAD) problems.push(`the speed of fixed work varied by ${Math.round(spread * 100)} %`);
-  const fitness = { measuredAt: new Date().toISOString(), machine, spread, problems };
+  const fitness = { machine, spread, problems };
   writeFileSync(join(directory, FILE), JSON.stringify(fitness));
   return fitness;
 }

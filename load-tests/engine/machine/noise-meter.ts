@@ -30,8 +30,6 @@ export function startNoiseMeter(directory: string, probesSync: boolean): () => M
     return {
       othersShare: known((change('busyMs') - change('oursMs')) / change('totalMs')),
       stealShare: known(change('stolenMs') / change('totalMs')),
-      cpuPressure: known(change('cpuStallMs') / change('monotonicMs')),
-      ioPressure: known(change('ioStallMs') / change('monotonicMs')),
       probeBefore,
       probeAfter: probeCpu(),
       syncMs,
@@ -48,15 +46,12 @@ function readCounters() {
     .split(' ')
     .map((ticks) => Number(ticks) * MS_PER_TICK);
   const [user = NaN, nice = NaN, system = NaN] = times;
-  const stallMs = (resource: string): number => (procNumber(`pressure/${resource}`, /total=(\d+)/) ?? NaN) / 1000;
   return {
     // Without interrupts, because our own network traffic causes them.
     busyMs: user + nice + system,
     stolenMs: times[7] ?? NaN,
     totalMs: times.slice(0, 8).reduce((sum, ms) => sum + ms, 0),
     oursMs: ownCpuMs(),
-    cpuStallMs: stallMs('cpu'),
-    ioStallMs: stallMs('io'),
     swappedPages: procNumber('vmstat', /^pswpout (\d+)/m) ?? NaN,
     wallMs: Date.now(),
     monotonicMs: performance.now(),

@@ -121,10 +121,7 @@ export interface Unfinished {
 export interface Measurement {
   readonly seconds: number;
   readonly counts: Counts;
-  /** `toRow` runs from the 202 response to the start of the transaction that confirms the order. */
-  readonly latencyMs: Readonly<
-    Partial<Record<'fromSchedule' | 'fromSend' | 'toConsumer' | 'toRow' | 'toConfirmation', Latency>>
-  >;
+  readonly latencyMs: Readonly<Partial<Record<'fromSchedule' | 'fromSend' | 'toConsumer' | 'toConfirmation', Latency>>>;
   /** Figures that do not follow from the other fields, such as `recordsPerBatch`. */
   readonly figures: Readonly<Record<string, number>>;
   readonly verdict: Verdict;
@@ -181,8 +178,6 @@ export const emptyMeasurement: Measurement = {
 export interface MachineNoise {
   readonly othersShare: number | null;
   readonly stealShare: number | null;
-  readonly cpuPressure: number | null;
-  readonly ioPressure: number | null;
   /** Milliseconds for a fixed amount of work. */
   readonly probeBefore: number;
   readonly probeAfter: number;

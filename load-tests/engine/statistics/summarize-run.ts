@@ -82,7 +82,6 @@ function defaultFigures(attempts: readonly Attempt[]): readonly string[] {
     'p99Ms',
     'offeredPerSecond',
     'ratePerSecond',
-    'confirmedPerSecond',
     'capacityPerSecond',
     'cpuMsPerThousand',
     'leaderlessMs',

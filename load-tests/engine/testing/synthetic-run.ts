@@ -7,8 +7,6 @@ import type { Expectation, Outcome } from '../verdict.ts';
 export const quietMachine: MachineNoise = {
   othersShare: 0.01,
   stealShare: 0,
-  cpuPressure: 0,
-  ioPressure: 0,
   probeBefore: 50,
   probeAfter: 50,
   syncMs: null,

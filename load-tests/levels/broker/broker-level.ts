@@ -69,7 +69,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     ...(requested.load === 'seek' ? { partitions: 1, groups: 0 } : {}),
   };
   if (!KEYS.includes(settings.key)) {
-    throw new CommandError(`--key ${settings.key} needs --level ticketing. The broker level has ${KEYS.join(', ')}.`);
+    throw new CommandError(`--key ${settings.key} is for a sale, with seatlog load. The lab has ${KEYS.join(', ')}.`);
   }
   if (
     brokerFaults(settings).length > 0 &&
