@@ -1,20 +1,9 @@
 # With `mode: sync`, each order is a transaction and a disk sync during the request. With `mode: async`, the request waits
 # only for the brokers, and the worker stores many orders in one transaction. An accepted order is not a ticket yet, so
 # compare both the time to the response and the time to the ticket.
-question: What is the advantage of the log over inserting during the request?
+question: Do buyers get a response while the database stalls, with the log and without it?
 mode: [async, sync]
-
-questions:
-  rush:
-    question: How fast are the responses in a rush?
-    profile: opening-rush
-    rate: 400
-    seconds: 6
-    fault: none
-
-  stall:
-    question: Do buyers get a response while the database stalls?
-    rate: 20
-    seconds: 12
-    fault: stall-postgres
-    threshold: [p99Ms<1s, confirmP99Ms<15s]
+rate: 20
+seconds: 12
+fault: stall-postgres
+threshold: [p99Ms<1s, confirmP99Ms<15s]

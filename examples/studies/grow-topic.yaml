@@ -4,7 +4,7 @@ question: Can partitions be added during a sale?
 fault: add-partitions:12
 workers: 2
 profile: cancel-and-rebuy
-rate: 60
+rate: 30
 warm-up: 1
 # Some seats must have moved, or the test would show nothing. The new partitions wait for a rebalance.
 threshold: [seatsInSeveralPartitions>0, lateRejections<=0, confirmP99Ms<15s]

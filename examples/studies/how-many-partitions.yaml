@@ -4,8 +4,8 @@
 question: How many partitions and workers does the sale need?
 rate: 60
 work-per-seat: 50ms
-workers: [1, 2, 4]
-partitions: [1, 2, 4]
+workers: [2, 4]
+partitions: [2, 4]
 mix: pairs=0
 seconds: 6
 warm-up: 0

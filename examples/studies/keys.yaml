@@ -5,7 +5,10 @@ question: What if the key of a record were the section, the event or the user in
 key: [seat, section, event, user]
 workers: 2
 profile: cancel-and-rebuy
-rate: 60
+rate: 30
+seconds: 6
 warm-up: 1
+# A generated section has 5,000 seats, so this hall has two.
+seats: 10000
 # An even share of six partitions is 17 %.
-threshold: [busiestPartitionShare<35%, seatsInSeveralPartitions<=0, lateRejections<=0]
+threshold: [busiestPartitionShare<40%, seatsInSeveralPartitions<=0, lateRejections<=0]

@@ -2,10 +2,10 @@
 # successor publishes them again. Idempotence does not prevent that, because the successor has a new producer id. The
 # fulfilment service records each refund by its id, and ignores the copy. The audit fails if a refund is paid twice.
 question: What if a cancellation is stored, but the relay dies while it publishes the refund?
-fault: kill-relay:10
+fault: kill-relay:4
 profile: cancel-and-rebuy
-rate: 60
-seconds: 45
+rate: 30
+seconds: 20
 warm-up: 1
 # Whether a kill repeats a message depends on its moment, so that limit only shows the figure.
 threshold: [repeatedMessages>=0, refundsDue>0, refundsPaid>0]

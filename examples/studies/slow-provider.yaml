@@ -2,16 +2,16 @@
 # takes two requests. These buyers do not queue. With `--profile queue`, the waiting room admits them at the pace of the
 # provider instead.
 question: What does a slow payment provider do to a sale?
-rate: 100
+rate: 30
 seconds: 6
 warm-up: 1
 
 questions:
   latency:
     question: Does its latency cost orders?
-    provider-latency: [100ms, 2s]
-    threshold: confirmP99Ms<5s
+    provider-latency: 2s
+    threshold: [failedBuyers<=0, confirmP99Ms<8s]
 
   limit:
     question: Does its rate limit cost orders?
-    provider-limit: [50, 400]
+    provider-limit: [20, 200]

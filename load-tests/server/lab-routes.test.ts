@@ -44,7 +44,7 @@ it('plans a matrix or a changed experiment without starting it, and explains inv
 
 it('plans a study by its name, and a sale from settings that name no file or address', async () => {
   expect(await post({}, 'dryRun=true&experiment=which-acks')).toMatchObject({
-    attempts: 6,
+    attempts: 5,
     command: 'npx seatlog load which-acks',
     file: expect.stringContaining('questions:'),
   });
