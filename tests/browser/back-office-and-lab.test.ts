@@ -360,6 +360,17 @@ describe('the console', { tags: 'chromium' }, () => {
       await page.getByText('interrupted after 0 attempts').waitFor();
     });
 
+    it('W24: shows the file of a study, runs it, and opens its report', { tags: 'long' }, async () => {
+      const page = await system.open('/lab?experiment=oversell&guards=index');
+      await page.getByText('profile: hot-seat').waitFor();
+      await expectAccessible(page);
+      await click(page, 'Start');
+      await page.getByText(/finished after 1 attempt/).waitFor({ timeout: 200_000 });
+      await page.getByRole('link', { name: 'Open the report' }).click();
+      await page.getByText('What prevents a seat from being sold twice').first().waitFor();
+      await expect.poll(() => system.stack.isOnSale('spring-gala')).toBe(true);
+    });
+
     it('W24, W16: a run loses records with acks=1 and none with acks=all, as in its files and its report', {
       tags: 'long',
     }, async () => {
