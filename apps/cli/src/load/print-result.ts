@@ -48,7 +48,9 @@ export async function printResultAfter(
   if (hasResult) {
     const result = errors.length === 0 ? measured : { ...measured, ok: false, exitCode: ExitCode.NO_RESULT };
     const report = join(folder.path, 'report.html');
-    const footer = `${'questions' in measured ? '' : `${outcomeText(measured)}. `}Report: ${shownPath(report)}`;
+    // A list can pass although the audit of one value has found damage.
+    const hasOneOutcome = !('questions' in measured) && measured.comparison === null;
+    const footer = `${hasOneOutcome ? `${outcomeText(measured)}. ` : ''}Report: ${shownPath(report)}`;
     const text = (isResultLast: boolean): string => terminalResult(result, { footer, isResultLast });
     printOutcome(context, options, text, resultJson({ ...result, folder: folder.path, report }));
   }
