@@ -16,6 +16,17 @@ describe('the verdict of a sale', () => {
     expect(saleVerdict(facts, defaultSettings).verdict.lost).toMatchObject({ found: 1, examined: 1, expected: 'none' });
   });
 
+  it('calls an order lost that the shop has rejected after the log lost it, but not one that has its ticket', () => {
+    const logLosses = [{ topic: 'reservation-events', noticedAt: new Date(0), isRepaired: true }];
+    const lostWith = (reservations: typeof sound.database.reservations) =>
+      saleVerdict({ ...withoutEvents, database: { ...sound.database, reservations, logLosses } }, defaultSettings)
+        .lostOrderIds;
+    const { orders, reservations } = sound.database;
+    const rejected = reservations.map((row) => ({ ...row, status: 'REJECTED', reason: 'INCOMPLETE' }) as const);
+    expect(lostWith(rejected)).toEqual(new Set([orders[0]?.orderId]));
+    expect(lostWith(reservations)).toEqual(new Set());
+  });
+
   const withoutRows = { ...sound, locks: [], database: { ...sound.database, orders: [], reservations: [] } };
   const readUpTo = (nextOffset: number) => ({
     ...withoutRows,
