@@ -181,3 +181,12 @@ it('the command line overrides a study, and a refusal leaves no JUnit file of an
   expect((await runSeatlog(['load', '--no-such-option', '--junit', junit])).code).toBe(2);
   expect(existsSync(junit)).toBe(false);
 });
+
+it.each([
+  ['--rate 5', 'about'],
+  ['--fans 600', 'more than'],
+  ['--find-limit', 'more than'],
+])('the plan of %s takes %s its estimate', async (flags, relation) => {
+  const { stderr } = await runSeatlog(['load', ...flags.split(' '), '--dry-run']);
+  expect(stderr).toMatch(new RegExp(`1 test, ${relation} \\d+ s`));
+});

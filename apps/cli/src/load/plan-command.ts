@@ -6,7 +6,6 @@ import {
   listStudies,
   NO_STUDY,
   optionsOf,
-  type Plan,
   type PlannedStudy,
   planStudy,
   plural,
@@ -62,7 +61,11 @@ function defaultTarget({ terminal }: Context): Entry[] {
   return text === '' ? [] : [{ name: 'target', value: inputAt('SEATLOG_TARGET', () => parseBaseUrl(text)) }];
 }
 
-export function sizeText({ questions, order, estimatedSeconds }: Plan): string {
-  const ofQuestions = questions ? `${plural(questions.length, 'question')}, ` : '';
-  return `${ofQuestions}${plural(order.length, 'test')}, about ${formatDuration(estimatedSeconds)}`;
+/** Fans stay long after their arrival, and a search has an unknown number of steps. */
+export function sizeText({ plan, questions }: PlannedStudy): string {
+  const ofQuestions = questions.length > 0 ? `${plural(questions.length, 'question')}, ` : '';
+  const hasFans = plan.cells.some(({ settings }) => settings.profile === 'fans');
+  const isOpenEnded = hasFans || [plan, ...questions].some(({ load }) => load?.findsLimit);
+  const duration = `${isOpenEnded ? 'more than' : 'about'} ${formatDuration(plan.estimatedSeconds)}`;
+  return `${ofQuestions}${plural(plan.order.length, 'test')}, ${duration}`;
 }

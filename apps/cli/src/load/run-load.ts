@@ -34,8 +34,9 @@ export async function runLoad(
   args: readonly string[],
 ): Promise<number> {
   const { signal, env } = context.terminal;
-  const { plan, questions, options } = planCommand(context, source, entries, commandLine('load', args));
-  if (options['dry-run'] || plan.order.length > 1) context.note(sizeText(plan));
+  const study = planCommand(context, source, entries, commandLine('load', args));
+  const { plan, questions, options } = study;
+  if (options['dry-run'] || plan.order.length > 1) context.note(sizeText(study));
   if (options['dry-run']) {
     context.print(plan.load?.file ?? '');
     return ExitCode.OK;
