@@ -208,6 +208,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
         '--event=trial',
         '--rate=20',
         '--seconds=10',
+        // The check is about the deployment, so a slow machine must pass it too.
+        '--threshold=confirmP50Ms<2m',
+        '--threshold=failedBuyerShare<50%',
         `--results=${results}`,
         '--json',
       );
