@@ -56,6 +56,10 @@ it('with one failed buyer in a hundred, the p99 is the slowest ticket', () => {
   expect(measure((index) => (index === 0 ? 'failed' : index)).figures['confirmP99Ms']).toBeCloseTo(99, 0);
 });
 
+it('a buyer whose order is confirmed before the response has the ticket only with that response', () => {
+  expect(measure(() => 2).figures['confirmP50Ms']).toBeCloseTo(10, 0);
+});
+
 it('buyers who were turned away count in no percentile, unless nobody got a ticket', () => {
   expect(measure((index) => (index < 90 ? 'away' : 50)).figures['confirmMaxMs']).toBeCloseTo(50, 0);
   expect(measure(() => 'away').figures['confirmP50Ms']).toBe(NEVER_MS);

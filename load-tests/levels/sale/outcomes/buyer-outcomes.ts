@@ -82,12 +82,16 @@ function buyersOf({ orders, failedBuyers }: Visits, { decisions, lostOrderIds }:
   const withOrders = [...byBuyer].map(([userId, own]): Buyer => {
     const at = Math.min(...own.map(({ orderedAt }) => orderedAt));
     if (own.some(({ orderId }) => lostOrderIds?.has(orderId))) return { at, outcome: 'lost' };
-    const decided = own.flatMap(({ orderId }) => decisions.get(orderId) ?? []);
-    const tickets = decided.flatMap((decision) => (decision.isRejected ? [] : decision.at));
+    // A buyer cannot see a ticket before the response, which a crash can delay long after the confirmation.
+    const tickets = own.flatMap(({ orderId, acceptedAt }) => {
+      const decision = decisions.get(orderId);
+      return decision?.isRejected === false ? Math.max(acceptedAt, decision.at) : [];
+    });
     const reason = failures.get(userId)?.reason;
     if (reason !== undefined) return { at, outcome: 'failed', reason };
-    if (tickets.length > 0) return { at, outcome: 'ticket', ticketAt: Math.max(at, Math.min(...tickets)) };
-    return decided.length < own.length ? { at, outcome: 'unfinished' } : { at, outcome: 'failed', reason: REJECTED };
+    if (tickets.length > 0) return { at, outcome: 'ticket', ticketAt: Math.min(...tickets) };
+    const isDecided = own.every(({ orderId }) => decisions.has(orderId));
+    return isDecided ? { at, outcome: 'failed', reason: REJECTED } : { at, outcome: 'unfinished' };
   });
   const others = failedBuyers.filter(({ userId }) => !byBuyer.has(userId));
   return [...withOrders, ...others.map(({ at, reason }): Buyer => ({ at, outcome: 'failed', reason }))];
