@@ -52,6 +52,8 @@ const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0
 const TWO_PACES = /^(0|\d{2,3}),[1-9]/;
 const MAX_START_DELAY_MS = 86_400_000;
 const MAX_FANS = 300_000;
+/** The stall delays the tickets in both modes, so only the response can tell them apart. */
+const STALL = { fault: ['stall-postgres'], threshold: ['p99Ms<1s', 'confirmP99Ms<15s'] };
 
 /** With `speed` 2, the same buyers arrive in half the time. */
 export type ArrivalsReader = (file: string, speed: number) => Curve;
@@ -102,7 +104,7 @@ function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
   const hasCurve = (stages ?? arrivals ?? options.fans) !== undefined;
   return {
     ...(!hasCurve && { rate: '20', ...(duration === undefined && { seconds: '12' }) }),
-    ...(workPerSeat === undefined && { fault: ['stall-postgres'] }),
+    ...((workPerSeat ?? options.fault) === undefined && STALL),
   };
 }
 

@@ -130,6 +130,11 @@ it.each([
   ]);
 });
 
+it('the default stall of --mode sync,async has limits that one mode can meet', () => {
+  const limitsOf = (flags: string) => parse(`--mode sync,async${flags}`).load?.thresholds.map(({ limit }) => limit);
+  expect(['', ' --work-per-seat 50ms', ' --fault none'].map(limitsOf)).toEqual([[1000, 15_000], [], []]);
+});
+
 it('a low rate has a short warm-up', () => {
   const warmUpOf = (rate: number) => parse(`--rate ${rate} --seconds 6`).cells[0]?.settings['warm-up'];
   expect([20, 500].map(warmUpOf)).toEqual([1, 5]);
