@@ -28,17 +28,15 @@ const timeToTicket: Reader = ({ ticketP99Ms, longestTicketMs, longestMs }) =>
 
 /** One line for each value of a list, or else for each test. */
 export function ticketChart(result: LoadResult, scope: Scope): Content {
-  const { comparison, tests } = result;
+  const { comparison } = result;
+  const tests = result.tests.length > 0 ? result.tests : [result];
   const shown = comparison
     ? comparison.values.flatMap(({ value, repeat, label, met }) =>
         tests
           .filter((test) => test.value === value && test.repeat === repeat)
           .map((test) => ({ test, name: `${label} ${met ? '✓' : '✗'}` })),
       )
-    : (tests.length > 0 ? tests : [result]).map((test) => ({
-        test,
-        name: tests.length > 0 ? `test ${test.repeat}` : 'buyers',
-      }));
+    : tests.map((test) => ({ test, name: tests.length > 1 ? `test ${test.repeat}` : 'buyers' }));
   const hasFigure = (second: Second): boolean =>
     [timeToTicket, ...Object.values(WITHOUT_TICKET)].some((read) => read(second));
   const faults = shown.flatMap(({ test }) => test.faults);

@@ -37,6 +37,12 @@ it('L8 begins with the time to the ticket, whose file names each value, the limi
   expect(markup.match(/⚠|NaN|undefined|Infinity|<script/g)).toBeNull();
 });
 
+it('draws a list that was interrupted after its first test', () => {
+  const run = listOf([1, 2]);
+  const { charts: [first] = [] } = htmlLoadReport(loadResultOf({ ...run, attempts: run.attempts.slice(0, 1) }));
+  expect([first?.title, textOf(first?.svg)]).toEqual(['Time to the ticket', expect.stringContaining('1 worker')]);
+});
+
 it('gives more values than there are colours a line of their own', () => {
   const { charts: [first] = [] } = htmlLoadReport(loadResultOf(listOf([1, 2, 3, 4, 5, 6, 7, 8, 9])));
   expect(new Set(first?.svg.match(/<tspan fill="#\w+">./g)).size).toBe(9);
