@@ -150,7 +150,9 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
     ...new Set(run.attempts.filter((one) => one.fault?.lostQuorum).flatMap(faultRemarks)),
     ...ratioSentences(values[0]?.value ?? '', ratios),
     ...(disturbed > 0
-      ? [`${disturbed} of ${plural(tests.length, 'test')} were disturbed, as the conditions say.`]
+      ? [
+          `${disturbed} of ${plural(tests.length, 'test')} ${disturbed === 1 ? 'was' : 'were'} disturbed, as the conditions say.`,
+        ]
       : []),
   ];
 }
@@ -188,7 +190,10 @@ function answerOf(run: Run, { values, answer }: Comparison): string {
     return `The run was interrupted after ${run.attempts.length} of ${order.length} tests.`;
   if (outcome === 'inconclusive') return `No value passed, and the test of ${having(outcome)} is inconclusive.`;
   if (answer.length === 0) return 'No value met all limits.';
-  if (!values.some(wasJudged)) return 'The check passed.';
+  // Any value passes a search if it holds the lowest rate, so the rates are the answer.
+  if (load?.findsLimit) return `The highest rate that held is ${listOf(values.map(heldRate), 'and')}.`;
+  if (!values.some(wasJudged))
+    return having('missed-threshold') ? `The test failed with ${having('missed-threshold')}.` : 'The check passed.';
   const [names, isOne] = [listOf(answer, 'and'), answer.length === 1];
   if (having('inconclusive'))
     return `${names} met all limits, but the test of ${having('inconclusive')} is inconclusive.`;
@@ -196,6 +201,9 @@ function answerOf(run: Run, { values, answer }: Comparison): string {
     return `${names} ${isOne ? 'is the smallest value' : 'are the smallest values'} that met all limits.`;
   return answer.length === values.length ? 'All values met all limits.' : `Only ${names} met all limits.`;
 }
+
+const heldRate = ({ value, met, figures }: ValueRow): string =>
+  `${met ? formatValue('limitPerSecond', figures['limitPerSecond'] ?? 0) : 'none'} with ${value}`;
 
 function ratioSentences(first: string, ratios: readonly Ratio[]): string[] {
   return [...Map.groupBy(ratios, ({ value }) => value)].map(([value, own]) => {

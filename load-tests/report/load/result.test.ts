@@ -101,6 +101,21 @@ it.each<[Partial<Attempt>, string[], number]>([
   expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
 });
 
+it('gives declined cards as a reason only if they turned buyers away', () => {
+  const reportOf = (turnedAway: number) =>
+    terminalLoadReport(
+      loadResultOf(
+        loadTest({
+          ...sale({ turnedAway }),
+          counts: { ...loadTest({}).attempts[0]!.counts, refused: { PAYMENT_DECLINED: 9 } },
+          figures: { soldOutBuyers: 66 },
+        }),
+      ),
+    );
+  expect(reportOf(66)).toMatch(/66 found no free seat\n/);
+  expect(reportOf(75)).toContain('66 found no free seat and 9 cards declined');
+});
+
 it('the default time to the ticket includes the simulated delay of one order', () => {
   const settings = { ...defaultSettings, 'work-per-seat': 40, 'replica-distance': 30, 'provider-latency': 500 };
   expect(defaultLimits(settings).at(-1)).toMatchObject({ name: 'confirmP99Ms', limit: 2640 });
@@ -240,6 +255,24 @@ describe('a list', () => {
       fault: acks === '1' ? { ...fault, noEffect: 'why' } : fault,
     }));
     expect(verdictOf(run)).toMatch(/^0 ✓ --acks all met all limits, but the test of --acks 1 is inconclusive\./);
+  });
+
+  it('of searches names the rate that each value held', () => {
+    const run = syntheticList({ workers: [1, 2] }, ({ workers }) => {
+      const step = { offeredPerSecond: 40 * workers, ackedPerSecond: 40 * workers, held: true, missed: [] };
+      return { ...sale(), steps: [{ ...step, p50Ms: 1, p95Ms: 1, p99Ms: 1, maxMs: 1 }] };
+    });
+    const load = { thresholds: [], settleMs: 0, findsLimit: true };
+    expect(verdictOf({ ...run, plan: { ...run.plan, load } })).toMatch(
+      /^0 ✓ The highest rate that held is 40\/s with --workers 1 and 80\/s with --workers 2\./,
+    );
+  });
+
+  it('that was stored without limits does not say that the check passed after a loss', () => {
+    const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => ({
+      verdict: { lost: outcome(acks === '1' ? 7 : 0, 'possible') },
+    }));
+    expect(loadResultOf(run).verdict[0]).toMatch(/^The test failed with --acks 1\./);
   });
 
   it('names no smallest value before all have been tested', () => {

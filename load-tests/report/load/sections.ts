@@ -112,17 +112,18 @@ function buyerFacts({ buyers, figures }: TestResult): Fact[] {
     }),
   ];
   if (buyers === null) return [failed];
+  // Buyers who shop try again after a taken seat or a declined card, and may then get a ticket.
+  const hasOthers = (figures['leftBuyers'] ?? 0) + (figures['soldOutBuyers'] ?? 0) < buyers.turnedAway;
   const ownReasons = {
     leftBuyers: 'left without paying',
     soldOutBuyers: 'found no free seat',
-    takenSeats: 'requests for a taken seat',
-    declinedCards: 'cards declined',
+    ...(hasOthers && { takenSeats: 'requests for a taken seat', declinedCards: 'cards declined' }),
   };
   const unfinished: Fact[] =
     buyers.unfinished > 0 ? [['Still waiting', formatNumber(buyers.unfinished), 'or lost']] : [];
   return [
     ['Got a ticket', formatNumber(buyers.ticket), `of ${plural(figures['buyers'] ?? 0, 'buyer')}`],
-    ['Turned away', formatNumber(buyers.turnedAway), buyers.turnedAway > 0 ? remark(ownReasons) : ''],
+    ['Turned away', formatNumber(buyers.turnedAway), remark(ownReasons)],
     failed,
     ['Lost', formatNumber(buyers.lost), 'after their order was accepted'],
     ...unfinished,
