@@ -111,7 +111,7 @@ function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, unknown> {
   const { target } = load;
   const { crowd, fault = [] } = options;
-  const hasReplicas = (options['replica-distance'] ?? options['min-isr']) !== undefined;
+  const hasReplicas = (options['replica-distance'] ?? options['min-isr'] ?? options['session-timeout']) !== undefined;
   if (fault.length > 1 && fault.includes('none'))
     throw new OperationError('all faults of --fault occur in one test', 'to compare with none, ask two questions');
   return {
