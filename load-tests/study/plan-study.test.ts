@@ -90,7 +90,7 @@ it.each(listStudies())('the study $name has a question and a lesson, and takes l
 });
 
 it('compares session timeouts with three brokers, because a single one has no failover', () => {
-  const [question] = plan('rate: 5\nfault: kill-leader\nsession-timeout: [3s, 9s]').questions;
+  const [question] = plan('rate: 5\nquestions:\n  failover:\n    session-timeout: [3s, 9s]').questions;
   expect(question?.cells.map(({ settings }) => [settings['session-timeout'], settings.brokers])).toEqual([
     [3000, 3],
     [9000, 3],
