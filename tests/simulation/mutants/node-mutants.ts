@@ -46,6 +46,13 @@ const mutants: readonly Mutant[] = [
     find: 'const bound = validation.isolation;',
     replace: "const bound = 'log-end';",
   },
+  {
+    id: 'commit-offsets-before-replication',
+    rule: 'F28: a coordinator responds only when its records are replicated',
+    file: `${SERVER}/coordination/append-replicated.ts`,
+    find: 'const ACKS_ALL = -1;',
+    replace: 'const ACKS_ALL = 1;',
+  },
 ];
 
 export const nodeMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, simulation: 'nodes' }));

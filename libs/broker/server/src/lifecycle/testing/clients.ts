@@ -85,7 +85,7 @@ export class Clients {
     const { offset } = written;
     this.acknowledged += 1;
     this.#trace(`${value} is in ${TOPIC}-${partition} at ${offset}`);
-    this.#checkSoon(partition, ({ history, mayHaveDuplicates }) => {
+    this.#checker.checkSoon(`${TOPIC}-${partition}`, ({ history, mayHaveDuplicates }) => {
       assert(history.get(offset)?.value === value, `acknowledged records are committed: ${value} at ${offset}`);
       const other = latest.get(partition) ?? { number: -1, offset: -1 };
       assert(
@@ -111,7 +111,7 @@ export class Clients {
         handler: ({ partition, offset, value: bytes }) => {
           const value = Buffer.from(bytes ?? []).toString();
           this.#readValues.add(value);
-          this.#checkSoon(partition, ({ history }) =>
+          this.#checker.checkSoon(`${TOPIC}-${partition}`, ({ history }) =>
             assert(
               history.get(offset)?.value === value,
               `consumers read only committed records: ${value} at ${offset}`,
@@ -123,13 +123,5 @@ export class Clients {
         this.#trace(`a member gets ${String(error)}`);
         this.#cluster.clock.schedule(REJOIN_MS, () => this.#join(client, groupProtocol));
       });
-  }
-
-  /** Checks before the time advances. A leader that has just started is observed by then. */
-  #checkSoon(partition: number, check: (checker: PartitionChecker) => void): void {
-    this.#cluster.clock.schedule(0, () => {
-      const checker = this.#checker.partitions.get(`${TOPIC}-${partition}`);
-      if (checker?.mayHaveLostRecords === false) this.#checker.attempt(() => check(checker));
-    });
   }
 }

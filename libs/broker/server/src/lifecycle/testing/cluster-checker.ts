@@ -3,7 +3,6 @@
  * checker of its partition. Broken invariants are collected, because a node would catch an exception.
  */
 import assert from 'node:assert/strict';
-import { apis, type RequestOf } from '@seatlog/kafka-protocol';
 import {
   emptyImage,
   isActive,
@@ -14,10 +13,9 @@ import {
 } from '@seatlog/metadata-quorum';
 import type { RunningNode } from '../../node-options.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import type { InterceptedRequest } from '../../requests/request-interceptor.ts';
 import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
-import { isBelowMinIsr, type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
-import { PARTITIONS, type Profile, TOPIC } from './profile.ts';
+import { type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
+import type { Profile } from './profile.ts';
 
 export class ClusterChecker implements ObservedBrokers {
   readonly errors: unknown[] = [];
@@ -25,6 +23,7 @@ export class ClusterChecker implements ObservedBrokers {
   readonly startingNodes = new Set<number>();
   /** Brokers whose disks may have lost records. */
   readonly lossyBrokers = new Set<number>();
+  checks = 0;
   /** The latest image that any node has committed. */
   image: MetadataImage = emptyImage;
   readonly #cluster: TransactionCluster;
@@ -93,22 +92,19 @@ export class ClusterChecker implements ObservedBrokers {
     this.#observed.delete(id);
   }
 
-  /** R17: makes a request check that it writes nothing with acks=all while an ISR is below its minimum. */
-  watched(id: number, request: InterceptedRequest): InterceptedRequest {
-    if (request.api !== apis.produce || (request.body as RequestOf<typeof apis.produce>).acks !== -1) return request;
-    const handle: InterceptedRequest['handle'] = (respond) => {
-      const refusing = PARTITIONS.flatMap((index) => this.replica(id, TOPIC, index) ?? []).filter(isBelowMinIsr);
-      const ends = (): string => refusing.map(({ log }) => log.nextAppendOffset).join();
-      const before = ends();
-      request.handle(respond);
-      this.attempt(() =>
-        assert(ends() === before, `nothing is written with acks=all below min.insync.replicas: broker ${id}`),
-      );
-    };
-    return { ...request, handle };
+  /**
+   * Checks a partition before the time advances, unless it may have lost records. A leader that has just started is
+   * observed by then.
+   */
+  checkSoon(name: string, check: (checker: PartitionChecker) => void): void {
+    this.#cluster.clock.schedule(0, () => {
+      const checker = this.partitions.get(name);
+      if (checker?.mayHaveLostRecords === false) this.attempt(() => check(checker));
+    });
   }
 
   attempt(check: () => void): void {
+    this.checks += 1;
     try {
       check();
     } catch (error) {

@@ -14,6 +14,7 @@ import type { PartitionImage } from '@seatlog/metadata-quorum';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
 
 interface StoredRecord {
+  /** One character for each byte. */
   readonly value: string;
   readonly epoch: number;
   readonly isIdempotent: boolean;
@@ -159,7 +160,7 @@ function recordsOf(replica: ReadablePartition, start: number, end: number): Map<
       const fields = { epoch: batchPartitionLeaderEpoch(batch), isIdempotent: batchProducerId(batch) >= 0 };
       for (const { offset, value } of decodeRecords(batch)) {
         if (offset >= first && offset < upperBound)
-          records.set(offset, { ...fields, value: Buffer.from(value ?? []).toString() });
+          records.set(offset, { ...fields, value: Buffer.from(value ?? []).toString('latin1') });
       }
     }
     read.release();

@@ -17,6 +17,7 @@ import { Clients } from './clients.ts';
 import { ClusterChecker, describe } from './cluster-checker.ts';
 import { Nemesis } from './nemesis.ts';
 import { drawProfile, PARTITIONS, type Profile, TOPIC } from './profile.ts';
+import { withChecks } from './request-checks.ts';
 
 const FAULTS_PER_SEED = 20;
 const LAST_WRITE_ATTEMPTS = 5;
@@ -38,7 +39,7 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
   const result = await run.underFaults(checker, async (requestFaults) => {
     using _ = watchLogs(cluster, checker, options);
     const disturb = cluster.intercept;
-    cluster.intercept = (id, request) => disturb(id, checker.watched(id, request));
+    cluster.intercept = (id, request) => disturb(id, withChecks(checker, id, request));
     for (let count = 0; count < FAULTS_PER_SEED && checker.errors.length === 0; count += 1) {
       await cluster.advance(random.below(profile.maxFaultIntervalMs));
       nemesis.inject();
@@ -48,7 +49,7 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
     clients.isWriting = false;
     await converge(cluster, checker, nemesis, clients);
   });
-  return { ...result, acknowledged: clients.acknowledged };
+  return { ...result, events: checker.checks, acknowledged: clients.acknowledged };
 }
 
 async function startCluster(seed: number, profile: Profile, random: SeededRandom): Promise<TransactionCluster> {
