@@ -34,6 +34,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: LIFECYCLE,
     find: 'const isCleanRestart = existing !== undefined && existing.epoch === request.previousBrokerEpoch;',
     replace: 'const isCleanRestart = existing !== undefined;',
+    simulation: 'nodes',
   },
   {
     id: 'unclean-eligible-leader',
@@ -41,6 +42,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'elr: partition.elr.filter((id) => isAssigned(id) && !uncleanReplicas.has(id)),',
     replace: 'elr: partition.elr.filter(isAssigned),',
+    simulation: 'nodes',
   },
   {
     id: 'keep-inactive-isr-members',
@@ -48,6 +50,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: LIFECYCLE,
     find: 'change), ...removeFromIsrAndLeadership(image, id, schema, false)];',
     replace: 'change)];',
+    simulation: 'nodes',
   },
   {
     id: 'any-replica-leads',
@@ -56,6 +59,7 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'const isValidNewLeader = (id: number): boolean => inSync.includes(id) && rules.isAcceptableLeader(id);',
     replace:
       'const isValidNewLeader = (id: number): boolean => (inSync.length < 2 || inSync.includes(id)) && rules.isAcceptableLeader(id);',
+    simulation: 'nodes',
   },
   {
     id: 'elr-with-sufficient-isr',
@@ -63,6 +67,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'if (isr.length >= Math.min(rules.minInsyncReplicas, replicas.length)) return { elr: [], lastKnownElr: [] };',
     replace: '',
+    simulation: 'nodes',
   },
   {
     id: 'keep-epoch-of-new-leader',
@@ -70,6 +75,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: 'libs/broker/metadata-quorum/src/image/image-draft.ts',
     find: 'leaderEpoch: partition.leaderEpoch + (hasLeader ? 1 : 0),',
     replace: 'leaderEpoch: partition.leaderEpoch + (hasLeader && record.leader === -1 ? 1 : 0),',
+    simulation: 'nodes',
   },
   {
     id: 'append-retries',
@@ -85,5 +91,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: PRODUCERS,
     find: 'if (earlier.lastSequence !== batch.lastSequence || firstSequenceOf(earlier) !== batch.firstSequence)',
     replace: 'if (earlier.lastSequence >= 0)',
+    simulation: 'nodes',
   },
 ];
