@@ -14,6 +14,7 @@ export { programFile, PROGRAMS, unbundledFile } from './programs.ts';
 export { issueCertificate } from './security/certificates.ts';
 export { createClusterSecurity } from './security/cluster-security.ts';
 export { type ManagedProcess, type ProcessExit, StackProcess } from './managed-process.ts';
+export { CommandProcess } from './command-process.ts';
 export { isLock, lockHolder, tryLock, type FolderLock } from './folder-lock.ts';
 export { folderIdOf, isMarkedCopy, markFolder, refuseLinksOfCopy } from './folder-identity.ts';
 export { secretFile, storedSecret } from './stored-secret.ts';
