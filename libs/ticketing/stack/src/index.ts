@@ -1,6 +1,7 @@
 /** The local stack with the tables, topics and events of the ticket shop. */
 export { checkApiCount } from './api-processes.ts';
 export { printProgress, startTicketing, type TicketingOptions } from './start-ticketing.ts';
+export { type Servers, startServers } from './start-servers.ts';
 export { upgradeOwnCluster } from './upgrade-cluster.ts';
 export { parseReplicaDistance, parseWorkPerSeat, readSimulated, simulatedFile, writeSimulated } from './simulated.ts';
 export { readRunningStack, type RunningStack } from './stack-file.ts';

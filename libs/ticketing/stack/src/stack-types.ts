@@ -68,6 +68,8 @@ export interface StackOptions {
   readonly restores?: boolean;
   /** Number of brokers to start. Default 1. */
   readonly brokers?: number;
+  /** False starts only the servers. Default true. */
+  readonly hasApps?: boolean;
   /** Number of booking API processes, which share `bookingApiUrl`. Default 1. More need Linux. */
   readonly apis?: number;
   /** Number of reservation workers. Default 1. */

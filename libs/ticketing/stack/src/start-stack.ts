@@ -140,7 +140,8 @@ class StackStarter {
       doorSecret: DOOR_SECRET ?? this.#folder.secret('door'),
     };
     const ports = await this.#httpPorts();
-    const apps = await this.#apps({ ...services, ...secrets }, brokerHttpUrls, ports);
+    const { hasApps = true } = this.#options;
+    const apps = hasApps ? await this.#apps({ ...services, ...secrets }, brokerHttpUrls, ports) : {};
     const bookingApiUrl = localUrl(ports['booking-api']);
     const paymentSimulatorUrl = apps['payment-simulator'];
     const urls = { bookingApiUrl, apps, ...(paymentSimulatorUrl === undefined ? {} : { paymentSimulatorUrl }) };
