@@ -63,6 +63,7 @@ export { priceOfAcksAll } from './engine/statistics/acks-theory.ts';
 export { faultFamilies, FaultTarget, NamedFaults, namedFaultTraits } from './levels/faults/index.ts';
 export { experiments, type Finding, isExperimentName, type Replay } from './levels/scenarios/index.ts';
 export type { AcceptedOrder, LoadResult as GeneratorResult } from './levels/sale/buyers/generator.ts';
+export { DriverCalls, FailedCall } from './levels/sale/buyers/driver-calls.ts';
 export { startGenerator } from './levels/sale/buyers/start-generator.ts';
 export type { TallySecond } from './levels/sale/buyers/tally.ts';
 export { createQuietClient } from './levels/faults/quiet-client.ts';

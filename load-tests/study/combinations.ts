@@ -7,6 +7,25 @@ export const hasFans = ({ fans, profile = '' }: LoadOptions): boolean =>
 
 export const findsPace = ({ pace = '' }: LoadOptions): boolean => bareValue(pace).toLowerCase() === 'find';
 
+/** They need the routes or the settings of Seatlog's shop. */
+const WITHOUT_DRIVER: readonly OptionName[] = [
+  ...([
+    'check',
+    'shard',
+    'fans',
+    'pace',
+    'event',
+    'think',
+    'mix',
+    'crowd',
+    'no-keep-alive',
+    'key',
+    'apis',
+    'dates',
+  ] as const),
+  ...(['mode', 'guards', 'web', 'provider-latency', 'provider-p99', 'provider-limit', 'provider-faults'] as const),
+];
+
 export function checkCombination(options: LoadOptions): void {
   const given = (...names: readonly OptionName[]): string[] =>
     names.filter((name) => options[name] !== undefined).map((name) => `--${name}`);
@@ -17,6 +36,9 @@ export function checkCombination(options: LoadOptions): void {
   const need = ([first]: readonly string[], name: OptionName, hint: string): void => {
     if (first !== undefined && given(name).length === 0) throw new OperationError(`${first} needs --${name}`, hint);
   };
+  exclude(given(...WITHOUT_DRIVER), given('driver'), "it applies only to Seatlog's shop");
+  need(given('topic'), 'driver', 'the topic of the shop is known');
+  need(given('group'), 'topic', 'name the topic that the group reads');
   exclude(given('dates'), given('target'), 'name its test events instead, as in --event may-1,may-2');
   exclude(
     given(...(Object.keys(SHOP_OPTIONS) as OptionName[]), 'data'),
@@ -50,10 +72,11 @@ export function checkCombination(options: LoadOptions): void {
     throw new OperationError('--pace find needs --fans', 'use it as in --fans 12000 --seats 20000 --pace find');
   exclude(findsPace(options) ? ['--pace find'] : [], given('fault'), 'find the pace first, and then use its number');
   exclude(given('pace'), given('shard'), 'set the pace in the console of the shop instead');
-  if (fans.length === 0) need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
+  const isDriven = options.driver !== undefined;
+  if (fans.length === 0 && !isDriven) need(given('patience'), 'crowd', 'only the buyers of a crowd have one');
   need(given('speed'), 'arrivals', 'it changes the speed of a recording');
   need(
-    given('shard', 'check', 'settle'),
+    given('shard', 'check', ...(isDriven ? [] : ['settle' as const])),
     'target',
     'a temporary shop has one generator, and always gets the full audit',
   );

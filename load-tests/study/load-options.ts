@@ -13,6 +13,9 @@ export interface OptionDefinition {
 /** They say where a study runs and what it writes, so a single question cannot have them. */
 export const RUN_OPTIONS = {
   target: { value: 'url', help: 'address of a running shop (default: $SEATLOG_TARGET, or start a temporary one)' },
+  driver: { value: 'file', help: 'a module through which the buyers order from a service of your own' },
+  topic: { value: 'name', help: "with --driver: the topic of the service's orders" },
+  group: { value: 'name', help: 'with --topic: the consumer group of its workers' },
   check: {
     value: 'scope',
     help: 'of a target: outside or full (default: full for the demo, or if the variables name the stores)',
@@ -68,14 +71,17 @@ export const BUYER_OPTIONS = {
     help: 'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens or through the front page (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1, and front=0.2 with several dates)',
   },
   crowd: { help: 'a spike: each buyer orders one seat on a connection of their own, with no orders before it' },
-  patience: { value: 'time', help: 'how long a buyer of --crowd (default: 10s) or a fan (20s) waits for a response' },
+  patience: {
+    value: 'time',
+    help: 'how long a buyer of --crowd or --driver (default: 10s) or a fan (20s) waits for a response',
+  },
   connections: { value: 'n', help: 'connections that the buyers share without --crowd (default: 512)' },
   'no-keep-alive': { help: 'open each of these connections again for every request' },
   seed: { value: 'n', help: 'random seed; the same seed repeats the same requests' },
   repeats: { value: 'n', help: 'run each test this many times; each one must pass (default: 1)' },
   settle: {
     value: 'time',
-    help: 'how long the test of a target waits at its end while no order is accepted or decided (default: 30s; 90s for fans)',
+    help: 'how long the test of a target or a driver waits at its end while no order is accepted or decided (default: 30s; 90s for fans)',
   },
   threshold: {
     value: 'rule',

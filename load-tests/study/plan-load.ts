@@ -23,6 +23,7 @@ import {
   parseShard,
   parseStages,
   parseThreshold,
+  type Service,
   type Threshold,
 } from '../engine/plan/load-plan.ts';
 import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
@@ -39,6 +40,7 @@ import { thresholdNames } from '../lab.ts';
 import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
 import { LOAD_FIGURES } from '../report/load/test-result.ts';
 import { checkCombination, findsPace, hasFans } from './combinations.ts';
+import { drivenLevel, drivenPlanOf } from './plan-service.ts';
 import type { LoadOptions } from './load-options.ts';
 
 const DEFAULT_SETTLE_SECONDS = 30;
@@ -69,14 +71,22 @@ function parsed<Value>(name: keyof LoadOptions, text: string | undefined, parse:
 }
 
 /** The paths in `given` are absolute. */
-export function planLoad(given: LoadOptions, origin: Omit<Origin, 'seed'>, readArrivals?: ArrivalsReader): Plan {
+export function planLoad(
+  given: LoadOptions,
+  origin: Omit<Origin, 'seed'>,
+  readArrivals?: ArrivalsReader,
+  service?: Service,
+): Plan {
   const options = { ...defaultsOfModes(given), ...given };
   checkCombination(options);
   const lists = listsOf(options);
-  const load = loadPlanOf(options, readArrivals);
+  const load = { ...loadPlanOf(options, readArrivals), ...drivenPlanOf(options, service) };
   const settings = { ...settingsOf(options, load), ...(hasFans(options) && fanSettings(options)), ...lists };
   const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));
-  const plan = createPlan(matrix, ticketingLevel(), externalServices(), { ...origin, seed: matrix.seed ?? 0 });
+  const plan = createPlan(matrix, drivenLevel(ticketingLevel(), load), externalServices(), {
+    ...origin,
+    seed: matrix.seed ?? 0,
+  });
   const planned = plan.cells[0]?.settings as Settings;
   if (load.findsPace && plan.cells.length > 1)
     throw new OperationError('--pace find cannot be used with a list', 'run one search for each value');
@@ -153,8 +163,8 @@ function fanSettings(options: LoadOptions): Record<string, string | number> {
 }
 
 /** Each buyer of a crowd sends one order, wherever the shop runs. */
-function defaultProfile({ target, crowd }: LoadOptions): string {
-  return target === undefined || crowd ? 'constant' : 'page';
+function defaultProfile({ target, crowd, driver }: LoadOptions): string {
+  return target === undefined || crowd || driver !== undefined ? 'constant' : 'page';
 }
 
 function defaultWarmUp({ crowd, rate, 'find-limit': findLimit }: LoadOptions): number {

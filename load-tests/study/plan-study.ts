@@ -1,5 +1,6 @@
 /** Plans all questions of a study before any of them runs. A plain command line is a study without a file. */
 import { randomInt } from 'node:crypto';
+import { resolve } from 'node:path';
 import { CommandError, InputError, OperationError } from '@seatlog/runtime';
 import type { Plan } from '../engine/plan/plan.ts';
 import { callerPath } from '../engine/run-folder/run-folder.ts';
@@ -8,6 +9,7 @@ import { originOf, SEED_RANGE } from '../lab.ts';
 import { merged, notOverridden, optionsOf } from './entries.ts';
 import { type Entry, type LoadOptions, RUN_OPTIONS } from './load-options.ts';
 import { type ArrivalsReader, nameOf, planLoad } from './plan-load.ts';
+import { withoutBrokerFaults } from './plan-service.ts';
 import { type Study, studyText, withPathsIn } from './study-file.ts';
 
 const MAX_TESTS = 200;
@@ -33,20 +35,21 @@ export interface StudyRequest {
 
 /** An error names the line of the file that causes it. */
 export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
-  const study = overridden(given, request.overrides);
+  const requested = overridden(given, request.overrides);
+  const { study, notes } = withoutBrokerFaults(requested);
   const options = optionsOf(study.entries);
   const ofName = study.entries.filter(({ name }) => name === 'name' || name === 'shard');
   const origin = blaming(ofName, study.place, (own) => originOf(nameOf(own, study.name), request.command));
-  const file = studyText({ ...study, entries: study.entries.filter(isRepeated) });
+  const file = studyText({ ...requested, entries: study.entries.filter(isRepeated) });
   const start = study.entries.find(({ name }) => name === 'start-at');
   if (start !== undefined && study.questions.length > 0)
     throw at(start.place, new OperationError('--start-at cannot be used with questions', 'run one test at that time'));
   const plans: Plan[] = [];
   for (const { name, question, place, entries } of study.questions.length > 0 ? study.questions : [study]) {
     const plan = blaming(merged(study.entries, entries), place, (own) => {
-      const planned = planLoad(own, origin, request.readArrivals);
+      const planned = planLoad(own, origin, request.readArrivals, study.service);
       checkSize([...plans, planned]);
-      return planned;
+      return { ...planned, notes: [...planned.notes, ...notes] };
     });
     plans.push(study.questions.length > 0 ? { ...plan, run: name, name, question } : { ...plan, question });
   }
@@ -60,7 +63,7 @@ export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
     dimensions: [],
     cells: plans.flatMap(({ cells }) => cells),
     order: plans.flatMap(({ order }) => order),
-    notes: [],
+    notes,
     estimatedSeconds: sum(plans.map(({ estimatedSeconds }) => estimatedSeconds)),
   };
   return { plan: withFile(whole, file), questions: plans, options };
@@ -70,7 +73,7 @@ const withFile = (plan: Plan, file: string): Plan => ({ ...plan, ...(plan.load &
 
 /** Whether the file that repeats a run has this entry. It leaves out when the run starts, and where it writes. */
 const isRepeated = ({ name }: Entry): boolean =>
-  !Object.hasOwn(RUN_OPTIONS, name) || ['target', 'check', 'name'].includes(name);
+  !Object.hasOwn(RUN_OPTIONS, name) || ['target', 'driver', 'topic', 'group', 'check', 'name'].includes(name);
 
 /** Returns the study as it will run: with the overrides, with absolute paths, and with a seed. */
 function overridden(study: Study, typed: readonly Entry[]): Study {
@@ -82,6 +85,7 @@ function overridden(study: Study, typed: readonly Entry[]): Study {
   const seed: Entry = { name: 'seed', value: String(randomInt(SEED_RANGE)) };
   return {
     ...study,
+    service: study.service && { ...study.service, folder: resolve(study.folder, study.service.folder) },
     entries: [...entries, ...notOverridden([seed], entries)],
     questions: study.questions.map((one) => ({ ...one, entries: kept(one.entries) })),
   };

@@ -5,6 +5,7 @@ import { repositoryRoot } from '@seatlog/local-stack';
 import { InputError, inputAt, parseBoolean, quoted, readTextFile, trimSpaces } from '@seatlog/runtime';
 import { isAlias, isMap, isNode, isScalar, isSeq, stringify } from 'yaml';
 import { runNameOf, slugOf } from '../engine/plan/experiments.ts';
+import type { Service } from '../engine/plan/load-plan.ts';
 import { unknownName } from '../engine/plan/matrix.ts';
 import { parseYaml, type YamlFile } from '../engine/plan/yaml-file.ts';
 import { valuesOf } from './entries.ts';
@@ -13,6 +14,10 @@ import { type Entry, isOptionName, LOAD_OPTIONS, type OptionName, RUN_OPTIONS } 
 const MAX_FILE_BYTES = 64 * 1024;
 const MAX_QUESTIONS = 30;
 const MAX_QUESTION_LENGTH = 500;
+const MAX_COMMANDS = 20;
+const PROCESS_NAME = /^[a-z][a-z0-9-]{0,39}$/;
+/** The names of the processes that a test starts or numbers itself. */
+const RESERVED_NAME = /^(postgres|redis|generator|(broker|controller)-.*|worker-\d+)$/;
 /** They are written as `pairs=0.5,popular=0.1`, or as a map. */
 const SHARES: readonly OptionName[] = ['mix', 'provider-faults'];
 
@@ -31,6 +36,7 @@ export interface Study extends Question {
   readonly comment: string;
   /** Its paths are relative to this. */
   readonly folder: string;
+  readonly service?: Service | undefined;
   readonly questions: readonly Question[];
 }
 
@@ -52,13 +58,15 @@ export function parseStudy(text: string, file: string): Study {
   const { contents } = yaml.document;
   const pairs = pairsOf(yaml, contents, contents, 'a study maps options to their values, as in "rate: 50"');
   const questions = pairs.find(({ name }) => name === 'questions');
-  const shared = pairs.filter((pair) => pair !== questions);
+  const service = pairs.find(({ name }) => name === 'service');
+  const shared = pairs.filter((pair) => pair !== questions && pair !== service);
   return {
     ...questionOf(yaml, shared, true),
     name: runNameOf(file),
     place: yaml.placeOf(contents),
     comment: /^(#.*\n)*/.exec(text)?.[0] ?? '',
     folder: '.',
+    service: service && serviceOf(yaml, service),
     questions: questions ? questionsOf(yaml, questions) : [],
   };
 }
@@ -88,6 +96,34 @@ function textOf(yaml: YamlFile, node: unknown, owner: unknown, what: string): st
   return text;
 }
 
+function serviceOf(yaml: YamlFile, { key, value }: Pair): Service {
+  const pairs = pairsOf(
+    yaml,
+    value,
+    key,
+    'service maps the name of each process to its command, as in "api: npm start"',
+  );
+  const texts = pairs.map((pair, index) => {
+    if (index === MAX_COMMANDS) throw yaml.invalid(pair.key, `a service has at most ${MAX_COMMANDS} commands`);
+    if (Object.hasOwn(RUN_OPTIONS, pair.name) || ['workers', 'setup'].includes(pair.name))
+      throw yaml.invalid(
+        pair.key,
+        `${pair.name} is not a command of a service`,
+        'these are set-up, api, worker and other processes; options belong at the top of the file',
+      );
+    if (!PROCESS_NAME.test(pair.name) || RESERVED_NAME.test(pair.name))
+      throw yaml.invalid(
+        pair.key,
+        `a process cannot have the name ${quoted(pair.name)}`,
+        'use small letters, digits and dashes, and not the name of a server',
+      );
+    return [pair.name, textOf(yaml, pair.value, pair.key, pair.name)] as const;
+  });
+  const { folder = '.', ...commands } = Object.fromEntries(texts);
+  if ('api' in commands) return { folder, commands };
+  throw yaml.invalid(key, 'service has no api', 'give this name to the command that listens on PORT');
+}
+
 function questionsOf(yaml: YamlFile, { key, value }: Pair): Question[] {
   const pairs = pairsOf(yaml, value, key, 'questions maps the name of each question to its options, without dashes');
   const names = new Set<string>();
@@ -115,10 +151,15 @@ function questionOf(yaml: YamlFile, pairs: readonly Pair[], isTop: boolean): Pic
     .filter((pair) => pair !== heading)
     .flatMap((pair) => {
       const { name, key } = pair;
-      if (!isTop && (name === 'questions' || Object.hasOwn(RUN_OPTIONS, name)))
+      if (!isTop && (name === 'questions' || name === 'service' || Object.hasOwn(RUN_OPTIONS, name)))
         throw yaml.invalid(key, `${name} belongs to the whole study`, 'move it to the top of the file');
       if (isOptionName(name)) return entriesOf(yaml, name, pair);
-      const { message } = unknownName('option', name, [...Object.keys(LOAD_OPTIONS), 'question', 'questions']);
+      const { message } = unknownName('option', name, [
+        ...Object.keys(LOAD_OPTIONS),
+        'question',
+        'questions',
+        'service',
+      ]);
       throw yaml.invalid(key, message, 'a study has the options of seatlog load --help-all, without their dashes');
     });
   return { question, entries };
@@ -154,6 +195,7 @@ function entriesOf(yaml: YamlFile, name: OptionName, { key, value }: Pair): Entr
 export function withPathsIn(folder: string, entries: readonly Entry[], hasTarget: boolean): Entry[] {
   const paths: readonly OptionName[] = [
     'arrivals',
+    'driver',
     'junit',
     'results',
     'data',
@@ -167,13 +209,14 @@ export function withPathsIn(folder: string, entries: readonly Entry[], hasTarget
 }
 
 /** Returns the YAML from which `parseStudy` reads the same options. */
-export function studyText({ comment, questions, ...top }: Omit<Study, 'folder' | 'name'>): string {
+export function studyText({ comment, service, questions, ...top }: Omit<Study, 'folder' | 'name'>): string {
   const contentOf = ({ question, entries }: Omit<Question, 'name'>): object => ({
     ...(question !== null && { question }),
     ...valuesOf(entries.map((entry) => ({ ...entry, value: String(entry.value) }))),
   });
   const content = {
     ...contentOf(top),
+    ...(service && { service: { folder: service.folder, ...service.commands } }),
     // An object would put names such as `10` first.
     ...(questions.length > 0 && { questions: new Map(questions.map((one) => [one.name, contentOf(one)])) }),
   };

@@ -29,11 +29,29 @@ export interface Shard {
   readonly count: number;
 }
 
+/** The command of a service that runs first, and exits. */
+export const SET_UP = 'set-up';
+
+/** A user's own service, which each test starts. */
+export interface Service {
+  /** In which the commands run. */
+  readonly folder: string;
+  /** By the name of their process. `api` gets the requests, and `worker` runs once for each worker. */
+  readonly commands: Readonly<Record<string, string>>;
+}
+
 export interface LoadPlan {
   /** The study in YAML that repeats this run, with its seed. Stored runs of some releases have none. */
   readonly file?: string | undefined;
   /** URL of a running shop. Without it, the test starts its own. */
   readonly target?: string | undefined;
+  /** Path of the module through which the buyers order, if the test is not about the shop. */
+  readonly driver?: string | undefined;
+  /** Only with a driver, and without a target. */
+  readonly service?: Service | undefined;
+  /** Only with a driver: the topic of its orders, and the consumer group of its workers. */
+  readonly topic?: string | undefined;
+  readonly group?: string | undefined;
   /** With a target, the ids of its events, joined by commas. Otherwise the path of an event file. */
   readonly event?: string | undefined;
   /** Replaces the constant rate. The setting `rate` is then its mean. */

@@ -247,6 +247,8 @@ export type ConfigName = `${'topic' | 'broker'}.${string}`;
 /** Contains every setting. Those of other levels have their defaults and no effect. */
 export type Settings = { readonly [Name in SettingName]: (typeof settingDefinitions)[Name]['default'] } & {
   readonly [name: ConfigName]: string;
+  /** Only with a driver: the names of the processes that the study starts, joined by spaces. */
+  readonly service?: string;
 };
 
 export const defaultSettings = Object.fromEntries(

@@ -4,6 +4,7 @@ import type { RunFolder } from '../run-folder/run-folder.ts';
 import { ExitCode, worstExitCode } from './exit-code.ts';
 import { lockFolder } from './machine-lock.ts';
 import { executeRun, type RunOptions } from './run-lab.ts';
+import { SetUpError } from './subject.ts';
 
 /** Returns the exit code. A question that fails does not keep the others from being answered. */
 export async function executeQuestions(study: RunFolder, options: RunOptions): Promise<number> {
@@ -27,7 +28,7 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
     );
     codes.push(code);
     if (options.signal.aborted && folder !== questions.at(-1)) codes.push(ExitCode.INTERRUPTED);
-    if (options.signal.aborted) break;
+    if (options.signal.aborted || errors.at(-1) instanceof SetUpError) break;
   }
   const state = codes.includes(ExitCode.INTERRUPTED) ? 'interrupted' : errors.length > 0 ? 'failed' : 'finished';
   emit({ type: 'ended', state, exitCode: worstExitCode(codes) });

@@ -1,9 +1,13 @@
 /** The steps that differ between a broker measurement, a ticket sale, a drill and a replay. */
+import { CommandError } from '@seatlog/runtime';
 import type { ExternalServices } from '@seatlog/ticketing-stack';
 import type { Plan } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
 import type { CapacityStep, Measurement, SeriesPoint } from '../run-folder/attempt.ts';
 import type { SalePhase } from '../run-folder/events.ts';
+
+/** A mistake in a user's own service or driver. Every further test would meet it too, so it ends the study. */
+export class SetUpError extends CommandError {}
 
 export interface Level {
   readonly defaults: Partial<Settings>;

@@ -58,6 +58,13 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
       let shops: SaleShops | undefined;
       return {
         async prepare(settings, seed) {
+          if (context.plan.load?.driver !== undefined) {
+            const { service } = context.plan.load;
+            const { ServiceTrial } = await import('./trials/service-trial.ts');
+            const { ServiceStack } = await import('./shop/service-stack.ts');
+            const stack = service ? await ServiceStack.open(context, settings, service) : null;
+            return new ServiceTrial(context, settings, seed, stack);
+          }
           if (context.plan.load?.target !== undefined) {
             const { TargetTrial } = await import('./trials/target-trial.ts');
             return new TargetTrial(context, settings, { seed, repeat: ++sales }, access);

@@ -49,7 +49,7 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
     buyersText(settings),
     shopText(load?.target, settings, attempt),
     simulated && `Simulated: ${simulated}.`,
-    checkText(attempt),
+    checkText(attempt, settings),
     attempt.buyers === undefined &&
       'This test did not record the outcome of each buyer, so its times count only accepted orders.',
     attempt.timeline === undefined &&
@@ -67,7 +67,9 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
 }
 
 /** Also the first line of the progress. */
-export function buyersText({ profile, crowd, patience }: Settings): string {
+export function buyersText({ profile, crowd, patience, service }: Settings): string {
+  if (service !== undefined)
+    return `Buyers: each orders one seat through the driver, and retries for ${patience} s. A tenth compete for a seat, and a tenth repeat their request.`;
   if (profile === 'fans') return 'Buyers: fans, who do what a browser does.';
   const kind = profile === 'constant' ? 'who send one order each' : 'without pages, files or the live map';
   const connections =
@@ -76,6 +78,8 @@ export function buyersText({ profile, crowd, patience }: Settings): string {
 }
 
 function shopText(target: string | undefined, settings: Settings, { shop, members, fault }: Attempt): string {
+  const isShop = settings.service === undefined;
+  if (target !== undefined && !isShop) return `Service: ${target}.`;
   if (target !== undefined) {
     const acks = shop?.acks.length ? `acks=${shop.acks.join(', then ')}` : 'acks unknown';
     return `Shop: ${target}, ${acks}, ${shop?.partitions ? plural(shop.partitions, 'partition') : 'partitions unknown'}.`;
@@ -88,14 +92,17 @@ function shopText(target: string | undefined, settings: Settings, { shop, member
     fault?.spans && settings.brokers > 1 && `a session timeout of ${formatMs(settings['session-timeout'])}`,
     plural(settings.partitions, 'partition'),
     plural(settings.workers, 'worker'),
-    plural(settings.apis, 'API'),
-    plural(brokers, 'broker'),
+    isShop && plural(settings.apis, 'API'),
+    isShop && plural(brokers, 'broker'),
   ];
+  if (!isShop) return `Service: the commands of the study, which were started for ${present(parts).join(', ')}.`;
   return `Shop: a temporary one, which began with ${present(parts).join(', ')}.`;
 }
 
-function checkText({ check, verdict }: Attempt): string | false {
+function checkText({ check, verdict }: Attempt, { service }: Settings): string | false {
   const orders = plural(verdict.lost?.examined ?? 0, 'order');
+  if (check !== undefined && service !== undefined)
+    return `Check: only through the driver, of the status of ${orders}. A time to the ticket includes the wait for the next poll.`;
   if (check === 'outside')
     return `Check: from outside only, of the final state of ${orders}, their seats, and the seat map.`;
   return check === 'full' && 'Check: a full audit of all orders of the shop in PostgreSQL, Redis and the log.';

@@ -149,7 +149,7 @@ function completeAttempts({ plan, attempts }: Run): readonly Attempt[] {
 
 /** A setting that a test could not find out is undefined. */
 function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string, string | number | undefined> {
-  const { target, event, curve, findsLimit } = plan.load ?? {};
+  const { target, event, curve, findsLimit, driver } = plan.load ?? {};
   const { cores, cpu, node } = plan.fingerprint;
   const stages = curve?.map(
     ([seconds, from, to]) => `${formatNumber(seconds)}s:${formatNumber(from)}-${formatNumber(to)}`,
@@ -165,6 +165,7 @@ function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string
       'replica-distance': attempt.shop.simulated.replicaDistanceMs,
     }),
     ...{ target: target ?? 'a temporary shop', event: event ?? 'generated', stages: stages?.join() ?? 'none' },
+    buyers: driver === undefined ? 'those of the shop' : 'those of a driver',
     'pace find': plan.load?.findsPace ? 'on' : 'off',
     'find-limit': findsLimit ? 'on' : 'off',
     machine: `${plural(cores, 'core')} (${cpu}) with Node.js ${node}`,

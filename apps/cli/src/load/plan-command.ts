@@ -36,8 +36,8 @@ export function planCommand(
   const study = source === undefined ? NO_STUDY : isName ? studyNamed(source) : readStudy(callerPath(source), source);
   const ofFile = optionsOf(withPathsIn(study.folder, study.entries, true));
   if (!(own['dry-run'] ?? ofFile['dry-run'])) clearJunitFile(own.junit ?? ofFile.junit);
-  // The studies that come with Seatlog are about a temporary shop.
-  const target = isName || (own.target ?? ofFile.target) !== undefined ? [] : defaultTarget(context);
+  // The studies that come with Seatlog are about a temporary shop, and one with a service is about that.
+  const target = isName || study.service || (own.target ?? ofFile.target) !== undefined ? [] : defaultTarget(context);
   const curves = new Map<string, Curve>();
   const readArrivals = (file: string, speed: number): Curve =>
     curves.getOrInsertComputed(`${speed} ${file}`, () =>

@@ -19,6 +19,7 @@ import {
   writeReports,
 } from '@seatlog/load-tests';
 import type { Entry } from '@seatlog/load-tests/options';
+import { terminalLines } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { checkOpenFiles, clearJunitFile } from './load-checks.ts';
 import { printResultAfter } from './print-result.ts';
@@ -61,6 +62,13 @@ export async function runLoad(
 }
 
 function noteConditions(context: Context, plan: Plan): void {
+  const { service } = plan.load ?? {};
+  if (service !== undefined) {
+    const commands = Object.entries(service.commands).map(([name, command]) => `  ${name}: ${command}`);
+    context.note(
+      terminalLines([`This study runs these commands in ${service.folder}:`, ...commands, ...plan.notes].join('\n')),
+    );
+  }
   for (const text of new Set(plan.cells.map(({ settings }) => buyersText(settings)))) context.note(text);
   const simulated = simulatedIn({ plan, attempts: [] });
   if (simulated !== null) context.note(`simulated: ${simulated}`);

@@ -11,6 +11,7 @@ export interface Flaws {
   /** Its one worker needs this long for each order. */
   readonly msPerOrder?: number;
   readonly seats?: number;
+  readonly missingRoute?: string;
 }
 
 /** Starts a shop below `/shop` with the events `gala`, which is a test event, and `real`. */
@@ -20,6 +21,7 @@ export async function fakeShop({
   forgetsSeatMap,
   msPerOrder = 0,
   seats: hall = 500,
+  missingRoute = '',
 }: Flaws = {}) {
   const confirmedAt: number[] = [];
   const orders: (readonly string[])[] = [];
@@ -53,6 +55,7 @@ export async function fakeShop({
       return [200, { status, seats: priced(orders[id] ?? [], status) }];
     },
   };
+  delete routes[missingRoute];
   const server = createServer(({ method, url = '', headers }, response) => {
     void text(response.req).then((body) => {
       const [, path, id] = /^\/shop(.*?)(\d*)$/.exec(url) ?? [];

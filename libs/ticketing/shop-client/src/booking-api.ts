@@ -46,7 +46,7 @@ export interface BookingApiOptions {
   readonly operatorSecret?: string | undefined;
   /** After this time, a buyer gives up on a payment that the shop must search for. See `BankWait`. */
   readonly bankPatienceMs?: number | undefined;
-  readonly onResponse?: ((response: ApiResponse | NoResponse) => void) | undefined;
+  readonly onResponse?: ((response: ApiResponse | NoResponse, request: ApiRequest) => void) | undefined;
 }
 
 /** What the clients of all buyers know about their shop. */
@@ -213,7 +213,7 @@ export class BookingApi {
 
   protected async send(request: ApiRequest): Promise<ApiResponse | NoResponse> {
     const response = await this.#client.send(request);
-    this.#options.onResponse?.(response);
+    this.#options.onResponse?.(response, request);
     return response;
   }
 

@@ -154,13 +154,17 @@ export class Buyer {
   }
 }
 
-/** Retries until the API responds. Throws after `BUYER_TIMEOUT_MS`. */
+/** Retries until the API responds. Throws after `BUYER_TIMEOUT_MS`, and at once for a response that no retry changes. */
 export async function createSession(api: BookingApi): Promise<string> {
   const end = performance.now() + BUYER_TIMEOUT_MS;
   for (let attempt = 0; ; attempt += 1) {
     const response = await api.createSession();
     const session = response.status === 201 ? textOf(response, 'session') : undefined;
     if (session !== undefined) return session;
+    if (response.status !== null && response.status < 500 && response.status !== 429)
+      throw new Error(
+        `There is no shop at this URL: POST /session returned status ${response.status}, and no session.`,
+      );
     if (performance.now() > end) throw new Error(`Cannot create a session: ${JSON.stringify(response)}`);
     await sleep(retryPauseMs(attempt, response));
   }

@@ -2,6 +2,7 @@
  * Generates the load: each buyer sends its request at its scheduled time, and the response is written to the journal.
  * The same settings and seed produce the same requests. Output and the audit run in another process.
  */
+import { seatLabelOf } from '@seatlog/booking';
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { JournalEntry } from '@seatlog/audit';
 import {
@@ -20,13 +21,17 @@ import { type Arrival, CONNECTIONS_PER_TURN, OpenArrivals } from '../../../engin
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
 import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
+import type { SeriesPoint } from '../../../engine/run-folder/attempt.ts';
 import type { FanActivity } from '../../../engine/run-folder/rehearsal.ts';
 import { allTakenText } from '../../../engine/statistics/numbers.ts';
 import { parseApiName, parseSteps } from '../measures/order-stages.ts';
 import type { Visits } from '../outcomes/buyer-outcomes.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
+import { reasonOf } from '../outcomes/failures.ts';
 import { Crowd, FreeSeats } from './queue-buyers.ts';
 import { DirectBuyers } from './direct-buyers.ts';
+import { DrivenBuyers, seatOwnerOf } from './driven-buyers.ts';
+import { DriverCalls } from './driver-calls.ts';
 import { Fans } from './fans.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { type SeatRequest, SeatRequests } from './seat-requests.ts';
@@ -56,6 +61,8 @@ export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
     'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think'
   >;
   readonly bookingApiUrl: string;
+  /** Path of the driver, if that address is not a shop's. The labels of the seats are then numbers. */
+  readonly driver?: string | undefined;
   readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
   /** Later buyers reuse the sessions in the same order. Without any, a buyer who needs one creates it. */
   readonly sessions: number;
@@ -85,7 +92,7 @@ export interface AcceptedOrder extends OrderTimes {
 
 /** Only emitted during the measurement. */
 export type GeneratorEvent =
-  | { readonly type: 'second'; readonly point: TallySecond; readonly activity?: FanActivity | undefined }
+  | { readonly type: 'second'; readonly point: TallySecond & BuyersSecond; readonly activity?: FanActivity | undefined }
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'orders'; readonly orders: readonly AcceptedOrder[] };
 
@@ -117,13 +124,15 @@ export interface LoadResult extends TallyResult {
   readonly fans?: Awaited<ReturnType<Fans['result']>> | undefined;
 }
 
-/** One kind of buyers. The generator knows only when they arrive. */
+type BuyersSecond = Partial<Pick<SeriesPoint, 'fans' | 'delivered' | 'backlog'>>;
+
+/** One kind of buyers, of the shop or of a driver. The generator knows only when they arrive. */
 interface Buyers {
   visit(userId: string, arrival: Arrival): Promise<GaveUp | null>;
   /** `request`: a buyer needs a connection only during each request. `browser`: each has connections of their own. */
   readonly connection: 'visit' | 'request' | 'browser';
   /** Adds to the figures of each second. */
-  second?(): Pick<TallySecond, 'fans'>;
+  second?(): BuyersSecond;
   activity?(): FanActivity;
   dismiss?(): void;
   result?(): BuyersResult | Promise<BuyersResult>;
@@ -133,6 +142,7 @@ type BuyersResult = Pick<LoadResult, 'crowd' | 'shoppers' | 'fans'>;
 
 export class Generator {
   readonly journal: JournalEntry[] = [];
+  readonly driven: DrivenBuyers | undefined;
   readonly #job: GeneratorJob;
   readonly #ports: GeneratorPorts;
   readonly #api: BookingApi;
@@ -141,6 +151,8 @@ export class Generator {
   readonly #connectionLimit: number;
   readonly #freeSeats: Partial<Record<Phase, FreeSeats>> = {};
   readonly #stopped = Promise.withResolvers<void>();
+  /** Rejects if the target turns out not to be a shop. */
+  readonly #noShop = Promise.withResolvers<never>();
   #stoppedAt: number | null = null;
   #arrivals: OpenArrivals | null = null;
   #buyers: Buyers | null = null;
@@ -159,15 +171,19 @@ export class Generator {
 
   /** Creates the sessions of the buyers in advance, like visitors who open the shop before the sale. */
   static async prepare(job: GeneratorJob, ports: GeneratorPorts): Promise<Generator> {
+    if (job.driver !== undefined)
+      return new Generator(job, ports, [], await DriverCalls.load(job.driver, job.bookingApiUrl));
     const api = new BookingApi(job.bookingApiUrl, job.settings.connections);
     const sessions = await Promise.all(Array.from({ length: job.sessions }, () => createSession(api)));
     await api.close();
     return new Generator(job, ports, sessions);
   }
 
-  private constructor(job: GeneratorJob, ports: GeneratorPorts, sessions: readonly string[]) {
+  private constructor(job: GeneratorJob, ports: GeneratorPorts, sessions: readonly string[], driver?: DriverCalls) {
     const { settings, venues, seed } = job;
     const behaviour = { ...parseMix(settings.mix), ...profiles[settings.profile] };
+    this.driven = driver && new DrivenBuyers(driver, 1000 * settings.patience, ports.now);
+    this.#noShop.promise.catch(() => undefined);
     this.#job = job;
     this.#ports = ports;
     this.#sessions = sessions;
@@ -243,7 +259,11 @@ export class Generator {
     const running = arrivals.run();
     const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
     const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, buyers);
-    await Promise.race([Promise.all([running, reporting]), this.#stopped.promise]);
+    await Promise.race([
+      Promise.all([running, reporting]),
+      this.#stopped.promise,
+      this.driven?.mistake ?? this.#noShop.promise,
+    ]);
     this.#reportOrders();
     tally.count('heldBackBuyers', arrivals.heldBack);
     const seconds = Math.min(
@@ -265,6 +285,7 @@ export class Generator {
   #createBuyers(phase: Phase, count: number, rate: number, saleStartsAt: number | undefined): Buyers {
     const { settings } = this.#job;
     const tally = this.#tally;
+    if (this.driven) return this.#drivenBuyers(this.driven, this.#requests[phase].take(count, rate));
     if (settings.profile === 'fans') {
       const fans = this.#createFans(phase, saleStartsAt);
       return {
@@ -303,12 +324,33 @@ export class Generator {
     return crowd ? { connection, visit, result: () => ({ crowd: crowd.figures() }) } : { connection: 'visit', visit };
   }
 
+  #drivenBuyers(driven: DrivenBuyers, requests: readonly SeatRequest[]): Buyers {
+    const { clock, now } = this.#ports;
+    const tally = this.#tally;
+    const onAccepted = (order: Visits['orders'][number]): void => {
+      this.#acceptedAt = order.acceptedAt;
+      tally.ordered(order.userId);
+      this.#times.push(order);
+    };
+    const visit: Buyers['visit'] = (userId, { index, scheduledAt }) => {
+      const seat = Number(seatLabelOf(requests[seatOwnerOf(index)]?.seatIds[0] ?? ''));
+      const orderedAt = now() - (clock.monotonic() - scheduledAt);
+      return driven.visit({ userId, index, seat, orderedAt, tally, onAccepted });
+    };
+    return { connection: 'visit', visit, second: () => driven.endSecond() };
+  }
+
   /** `visit` returns why its buyer has failed, or null. */
   async #withClient(tally: Tally, visit: (api: BookingApi) => Promise<string | null>): Promise<GaveUp | null> {
     const { crowd, patience, profile } = this.#job.settings;
     const queues = profiles[profile].queues === true;
     let lastFailure: ApiResponse | NoResponse | undefined;
-    const api = this.#api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response) => {
+    const api = this.#api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response, request) => {
+      // The shop names the problem of each refusal.
+      if (this.#acceptedAt === 0 && /^HTTP_40[45]$/.test(reasonOf(response) ?? '')) {
+        const problem = `${request.method} ${request.path} returned status ${response.status}`;
+        this.#noShop.reject(new Error(`There is no shop at this URL: ${problem}. Use a --driver for another service.`));
+      }
       // That is how a buyer without a session learns that this shop needs one.
       if (!queues && this.#sessions.length === 0 && response.body['code'] === 'SESSION_REQUIRED') return;
       if (tally.request(response, queues)) lastFailure = response;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { reservationEvents } from '@seatlog/booking';
 import { FaultTarget, NamedFaults } from '../../faults/index.ts';
 import { supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
-import type { Stack } from '@seatlog/ticketing-stack';
+import type { ServiceEndpoints, Stack, StackEndpoints } from '@seatlog/ticketing-stack';
 import { configureSimulator } from '@seatlog/payments';
 import { Redis } from 'ioredis';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
@@ -24,10 +24,14 @@ interface Injected extends Span {
   readonly fault: SaleFault;
 }
 
+interface Victims extends Pick<Stack, 'processes' | 'cluster'> {
+  readonly endpoints: ServiceEndpoints & Pick<StackEndpoints, 'paymentSimulatorUrl'>;
+}
+
 export class FaultInjector implements Disposable {
   onMessage: (message: string) => void = () => undefined;
   readonly problems: string[] = [];
-  readonly #stack: Stack;
+  readonly #stack: Victims;
   readonly #settings: Settings;
   readonly #faults: readonly SaleFault[];
   #processes: readonly SupervisedProcess[] = [];
@@ -35,20 +39,22 @@ export class FaultInjector implements Disposable {
   readonly #target: FaultTarget | null;
   readonly #stopping = new AbortController();
 
-  constructor(stack: Stack, settings: Settings) {
+  /** Without a `topic`, brokers can fail only by their names. */
+  constructor(stack: Victims, settings: Settings, topic: string | null = reservationEvents.name) {
     this.#stack = stack;
     this.#settings = settings;
     this.#faults = saleFaults(settings);
     const print = (line: string): void => this.onMessage(line.trim());
     this.#target =
-      stack.cluster &&
-      new FaultTarget(stack.cluster, {
-        topic: reservationEvents.name,
-        sessionTimeoutMs: settings['session-timeout'],
-        producers: instanceNames('booking-api', settings.apis),
-        print,
-        reportProblem: (problem) => this.problems.push(problem),
-      });
+      stack.cluster === null || topic === null
+        ? null
+        : new FaultTarget(stack.cluster, {
+            topic,
+            sessionTimeoutMs: settings['session-timeout'],
+            producers: instanceNames('booking-api', settings.apis),
+            print,
+            reportProblem: (problem) => this.problems.push(problem),
+          });
   }
 
   /** From now on, restarts the processes that are running if they end. */

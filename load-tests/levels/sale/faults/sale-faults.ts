@@ -35,6 +35,15 @@ export const processFaults: Readonly<Record<string, readonly [ProcessAction, pro
   'stop-postgres': ['stop', 'postgres', 'The database shuts down, and restarts.'],
 };
 
+/** The processes of a user's own service that stand for those of the shop. */
+const OF_SERVICE: Readonly<Record<string, string>> = {
+  'reservation-worker': 'worker',
+  'booking-api': 'api',
+  'outbox-relay': 'relay',
+};
+/** They need the shop's tables, its payment provider, or the client ids of its producers. */
+const ONLY_OF_SHOP = ['stall-postgres', 'kill-provider', 'provider-outage', 'lost-responses', 'corrupt-requests'];
+
 export const saleFaultNames: readonly string[] = Object.keys(processFaults);
 
 /** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
@@ -68,9 +77,15 @@ export function buyersBeforeFault({ profile, fault, mix, rate, seconds }: Settin
 
 function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {
   if (name === 'kill' || name === 'pause') return [namedProcessAction(name, argument, settings)];
+  const isOfService = settings.service !== undefined;
+  if (isOfService && ONLY_OF_SHOP.includes(name))
+    throw new CommandError(
+      `The fault ${name} needs Seatlog's shop. For your own service, use kill:NAME or pause:NAME.`,
+    );
   const known = saleFaultNames.includes(name) ? processFaults[name] : undefined;
   if (known !== undefined) {
-    const action = { type: known[0], process: known[1] };
+    const own = isOfService ? OF_SERVICE[known[1]] : undefined;
+    const action = own ? namedProcessAction('kill', own, settings) : { type: known[0], process: known[1] };
     if (/^[1-9]\d{0,2}$/.test(argument ?? '1')) return Array.from({ length: Number(argument ?? 1) }, () => action);
     throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
   }
@@ -101,9 +116,19 @@ function namedProcessAction(name: 'kill' | 'pause', argument: string | null, set
 export const instanceNames = (service: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => (index === 0 ? service : `${service}-${index + 1}`));
 
-function processNames({ apis, brokers, workers, web, crowd }: Settings): readonly string[] {
+/** Returns each process of a user's own service, and the name of its command. */
+export const serviceProcesses = ({ service = '', workers }: Settings): (readonly [name: string, command: string])[] =>
+  (service.match(/\S+/g) ?? []).flatMap((command) =>
+    instanceNames(command, command === 'worker' ? workers : 1).map((name) => [name, command] as const),
+  );
+
+function processNames(settings: Settings): readonly string[] {
+  const { apis, brokers, workers, web, crowd, service } = settings;
+  const ofBrokers = Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`);
+  if (service !== undefined)
+    return [...ofBrokers, ...serviceProcesses(settings).map(([name]) => name), 'postgres', 'redis'];
   return [
-    ...Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`),
+    ...ofBrokers,
     ...instanceNames('reservation-worker', workers),
     ...instanceNames('booking-api', apis),
     ...['outbox-relay', 'fulfilment', 'postgres', 'redis', 'payment-simulator'],

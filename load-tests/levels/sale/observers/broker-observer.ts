@@ -24,7 +24,7 @@ const MAX_BACKOFF_MS = 100;
 const LOOK_BACK_MS = 60_000;
 const WORKER_GROUP = 'db-writer';
 /** Enough to compare the brokers. Asking for thousands of partitions would itself keep them busy. */
-const PROBED_PARTITIONS = Array.from({ length: 100 }, (_, partition) => ({ topic: reservationEvents.name, partition }));
+const PROBED_PARTITIONS = 100;
 
 /** One request. A broker gets no other until this one has ended. */
 export interface Probe {
@@ -45,12 +45,15 @@ export class BrokerObserver implements AsyncDisposable {
   readonly #frequentRounds: number;
   readonly #clients: KafkaClient[] = [];
   readonly #rounds: Round[] = [];
-  readonly #partitions = new PartitionObserver();
+  readonly #topic: string;
+  readonly #partitions: PartitionObserver;
   readonly #stopping = new AbortController();
   #workerNames: Record<number, string> = {};
 
   /** A crowd leaves no CPU time for the frequent first samples. */
-  constructor(bootstrap: string, isCrowd = false) {
+  constructor(bootstrap: string, isCrowd = false, topic: string = reservationEvents.name) {
+    this.#topic = topic;
+    this.#partitions = new PartitionObserver(topic);
     this.#frequentRounds = isCrowd ? 0 : INTERVALS.firstRounds;
     this.#bootstrap = bootstrap;
   }
@@ -104,7 +107,10 @@ export class BrokerObserver implements AsyncDisposable {
       const previous = this.#rounds.at(-1)?.probes;
       const probes = clients.map(([id, client]) => {
         const last = previous?.get(id);
-        return [id, last !== undefined && last.endedAt === undefined ? last : probe(client, id, at)] as const;
+        return [
+          id,
+          last !== undefined && last.endedAt === undefined ? last : probe(client, this.#topic, id, at),
+        ] as const;
       });
       if (this.#rounds.push({ at, probes: new Map(probes) }) > MAX_ROUNDS) this.#rounds.shift();
       await systemSleep(count < this.#frequentRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
@@ -123,11 +129,12 @@ export class BrokerObserver implements AsyncDisposable {
   }
 }
 
-function probe(client: KafkaClient, brokerId: number, sentAt: number): Probe {
+function probe(client: KafkaClient, topic: string, brokerId: number, sentAt: number): Probe {
   const result: Probe = { sentAt };
+  const partitions = Array.from({ length: PROBED_PARTITIONS }, (_, partition) => ({ topic, partition }));
   void client
     .admin()
-    .describeLogDirs([brokerId], { partitions: PROBED_PARTITIONS, timeoutMs: TIMEOUT_MS })
+    .describeLogDirs([brokerId], { partitions, timeoutMs: TIMEOUT_MS })
     .then((directories) => {
       const logs = directories.flatMap(({ replicas }) => replicas);
       result.sizes = new Map(logs.map(({ partition, sizeBytes }) => [partition, sizeBytes]));

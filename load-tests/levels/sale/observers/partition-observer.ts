@@ -3,7 +3,6 @@
  * slow broker. The metadata alone cannot: it names a dead broker as the leader until the session timeout has passed.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { reservationEvents } from '@seatlog/booking';
 import type { Admin, PartitionDescription } from '@seatlog/kafka-client';
 import { systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
@@ -32,13 +31,18 @@ export class PartitionObserver {
   /** Only the changes. */
   readonly states: ClusterState[] = [];
   configs: Configs = {};
+  readonly #topic: string;
+
+  constructor(topic: string) {
+    this.#topic = topic;
+  }
 
   /** Each `Admin` must know only its own broker, and be used for nothing else. Rejects when the signal aborts. */
   async observe(admins: ReadonlyMap<number, Admin>, signal: AbortSignal): Promise<never> {
     const brokers = [...admins].map(([id, admin]): Broker => ({ id, admin, isAsked: false, hasFailed: false }));
     for (;;) {
       const at = steadyNow();
-      for (const broker of brokers) if (!broker.isAsked) void ask(broker);
+      for (const broker of brokers) if (!broker.isAsked) void ask(broker, this.#topic);
       const count = Math.max(0, ...brokers.map(({ partitions = [] }) => partitions.length));
       await systemSleep(Math.max(ROUND_MS, ROUND_MS_PER_PARTITION * count), signal);
       // After a pause of this process, timers run before the responses that have arrived meanwhile are read.
@@ -56,17 +60,15 @@ export class PartitionObserver {
       return Number(found?.entries.find((entry) => entry.name === config)?.value) || undefined;
     };
     this.configs = {
-      minInsyncReplicas: await read('topic', reservationEvents.name, 'min.insync.replicas'),
+      minInsyncReplicas: await read('topic', this.#topic, 'min.insync.replicas'),
       sessionTimeoutMs: await read('broker', String(brokerId), 'broker.session.timeout.ms'),
     };
   }
 }
 
-async function ask(broker: Broker): Promise<void> {
+async function ask(broker: Broker, name: string): Promise<void> {
   broker.isAsked = true;
-  const [topic] = await broker.admin
-    .describeTopics([reservationEvents.name], { timeoutMs: TIMEOUT_MS })
-    .catch(() => []);
+  const [topic] = await broker.admin.describeTopics([name], { timeoutMs: TIMEOUT_MS }).catch(() => []);
   if (topic !== undefined) broker.partitions = topic.partitions;
   broker.hasFailed = topic === undefined;
   broker.isAsked = false;

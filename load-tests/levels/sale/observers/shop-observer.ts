@@ -54,6 +54,9 @@ export interface ObserverAccess {
   readonly sharesMachine?: boolean | undefined;
 }
 
+/** What a load needs to know about the shop, or about a user's own service. */
+export type SaleObserver = Pick<ShopObserver, 'shortAcceptQueue' | 'acks' | 'start' | 'signs' | 'admissionOf'>;
+
 export class ShopObserver implements AsyncDisposable {
   readonly databaseClock = new DatabaseClock();
   readonly shortAcceptQueue: AcceptQueue | undefined;

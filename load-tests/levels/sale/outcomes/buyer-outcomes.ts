@@ -44,9 +44,11 @@ type Buyer = { readonly at: number } & (
 );
 
 export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
-  const all = buyersOf(visits, ending);
+  const served = visits.orders.filter(({ orderId }) => !ending.decisions.get(orderId)?.isSeatTaken);
+  const turnedAway = visits.turnedAway + visits.orders.length - served.length;
+  const all = buyersOf({ ...visits, orders: served }, ending);
   const count = (outcome: Buyer['outcome']): number => all.filter((buyer) => buyer.outcome === outcome).length;
-  const [ticket, failed, lost, { turnedAway }] = [count('ticket'), count('failed'), count('lost'), visits];
+  const [ticket, failed, lost] = [count('ticket'), count('failed'), count('lost')];
   const buyers = {
     ticket,
     turnedAway,

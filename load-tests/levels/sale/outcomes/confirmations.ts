@@ -23,6 +23,8 @@ export interface OrderTimes {
 export interface Decision {
   readonly at: number;
   readonly isRejected: boolean;
+  /** It was rejected because another buyer has its seat. Only known with a driver. */
+  readonly isSeatTaken?: boolean;
   /** The start of the transaction that confirmed the order, if the database was read. */
   readonly rowAt?: number | undefined;
 }

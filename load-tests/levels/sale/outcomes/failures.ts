@@ -14,6 +14,7 @@ const MAX_DETAIL_LENGTH = 200;
 
 export const NOT_SENT = 'NOT_SENT';
 export const REJECTED = 'REJECTED';
+export const DRIVER_ERROR = 'DRIVER_ERROR';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
 /** The last request of a buyer who gave up while the bank was still working. */
 export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
@@ -67,6 +68,7 @@ export function explain(reason: string, response?: ApiResponse | NoResponse, ser
   if (response?.status === null) return `the connection failed (${response.reason})`;
   if (response === undefined) return reason === 'OVERLOADED' ? overloaded : reason;
   const detail = response.body['detail'];
+  if (reason === DRIVER_ERROR) return `the driver's ${String(detail)}`;
   const text = typeof detail === 'string' ? `"${detail.slice(0, MAX_DETAIL_LENGTH)}"` : `status ${response.status}`;
   return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
 }

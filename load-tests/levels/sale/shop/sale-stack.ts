@@ -3,7 +3,7 @@ import { reservationEvents } from '@seatlog/booking';
 import { createClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
-import { externalServices, type Stack, startTicketing } from '@seatlog/ticketing-stack';
+import { externalServices, type Stack, type StackOptions, startTicketing } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { hasWaiting } from '../../../engine/plan/simulated-waiting.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
@@ -77,6 +77,30 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
   };
 }
 
+/** The brokers, PostgreSQL and Redis are the same for the shop and for a user's own service. */
+export function serverOptions(context: SubjectContext, settings: Settings): Omit<StackOptions, 'steps'> {
+  const { plan, dataDirectory, external, signal } = context;
+  const cells = plan.cells.map((cell) => cell.settings);
+  return {
+    dataDirectory,
+    fresh: true,
+    temporary: true,
+    external,
+    signal,
+    brokers: settings.brokers,
+    proxied: needs(cells, 'proxies'),
+    separateController: needs(cells, 'separate-controller'),
+    simulated: cells.some((cell) => cell['replica-distance'] > 0)
+      ? { replicaDistanceMs: settings['replica-distance'] }
+      : {},
+    syncs: settings.durability === 'synced',
+    brokerProperties: brokerTimeouts(settings['session-timeout']),
+    onProgress({ step, state, detail }) {
+      if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
+    },
+  };
+}
+
 export async function startSaleStack(
   context: SubjectContext,
   settings: Settings,
@@ -84,30 +108,17 @@ export async function startSaleStack(
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Stack> {
   const venues = sales.flatMap((sale) => Object.values(sale)).flatMap((venue) => [venue, ...(venue.laterDates ?? [])]);
-  const { plan, dataDirectory, external, signal } = context;
-  const { partitions, brokers, apis, workers, 'work-per-seat': workMs } = settings;
-  const cells = plan.cells.map((cell) => cell.settings);
+  const { partitions, apis, workers, 'work-per-seat': workMs } = settings;
+  const servers = serverOptions(context, settings);
   const stack = await startTicketing({
-    dataDirectory,
-    fresh: true,
-    temporary: true,
-    external,
-    signal,
+    ...servers,
     events: venues.flatMap(({ event, definition }) => (definition ? [] : event)),
     ownEvents: venues.flatMap(({ definition }) => definition ?? []),
     partitions,
-    brokers,
     apis,
     workers,
-    proxied: needs(cells, 'proxies'),
-    separateController: needs(cells, 'separate-controller'),
     // The work begins with the measurement, so that the warm-up leaves no backlog.
-    simulated: {
-      ...(workMs > 0 ? { workPerSeatMs: 0 } : {}),
-      ...(cells.some((cell) => cell['replica-distance'] > 0)
-        ? { replicaDistanceMs: settings['replica-distance'] }
-        : {}),
-    },
+    simulated: { ...servers.simulated, ...(workMs > 0 && { workPerSeatMs: 0 }) },
     ...(settings.web === 'on' ? { seatMap: true, console: {} } : {}),
     ...(settings.crowd === 'on' ? { ports: { eventStatistics: null }, expectsCrowd: true } : {}),
     yieldsToGenerator: yieldsToGenerator(settings),
@@ -123,11 +134,6 @@ export async function startSaleStack(
       BOOKING_MODE: settings.guards === 'all' ? settings.mode : 'unguarded',
       ...(profiles[settings.profile].shops ? {} : { BASKET_HOLD_MS: String(BASKET_HOLD_MS) }),
       ...variables,
-    },
-    syncs: settings.durability === 'synced',
-    brokerProperties: brokerTimeouts(settings['session-timeout']),
-    onProgress({ step, state, detail }) {
-      if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
     },
   });
   try {
@@ -212,6 +218,7 @@ export function sharesShop(cells: readonly Settings[]): boolean {
     );
   return (
     cells.every((settings) => isAlike(settings) && ['seat', 'event'].includes(settings.key)) &&
+    first.service === undefined &&
     first.profile === 'constant' &&
     first.mode === 'async' &&
     first.web === 'off' &&

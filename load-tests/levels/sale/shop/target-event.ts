@@ -45,7 +45,9 @@ async function listEvents(api: BookingApi, target: string): Promise<readonly Lis
   }
   if (response.status !== 200 || !Array.isArray(events)) {
     const problem = `GET ${target}/events returned ${response.status === 200 ? 'no list of events' : `status ${response.status}`}`;
-    throw new Error(`There is no shop at this URL: ${problem}. Use the address of the shop's front page.`);
+    throw new Error(
+      `There is no shop at this URL: ${problem}. Use the address of the shop's front page, or a --driver for another service.`,
+    );
   }
   return events as readonly ListedEvent[];
 }

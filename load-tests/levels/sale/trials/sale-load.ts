@@ -30,7 +30,7 @@ import { isSpike, parseMix, profiles, sellOutWarning } from '../buyers/profiles.
 import { MAX_BUYERS } from '../shop/sale-stack.ts';
 import { defaultLimits } from '../verdict/default-limits.ts';
 import type { Checked } from '../verdict/sale-verdict.ts';
-import type { ShopObserver } from '../observers/shop-observer.ts';
+import type { SaleObserver } from '../observers/shop-observer.ts';
 import { eventIdsOf } from '../venue.ts';
 
 /** Two bisections bring a search within 12 % of the limit. */
@@ -61,7 +61,7 @@ export class SaleLoad implements AsyncDisposable {
   readonly #context: SubjectContext;
   readonly #settings: Settings;
   readonly #decisions: DecisionSource;
-  readonly #observer: ShopObserver;
+  readonly #observer: SaleObserver;
   readonly #stopSignal: AbortSignal;
   readonly #standstills = new Standstills();
   /** Only of a rehearsal. */
@@ -78,7 +78,7 @@ export class SaleLoad implements AsyncDisposable {
     context: SubjectContext,
     settings: Settings,
     decisions: DecisionSource,
-    observer: ShopObserver,
+    observer: SaleObserver,
     generator = startGenerator(isSpike(settings)),
   ) {
     this.generator = generator;

@@ -1,0 +1,101 @@
+// @module-tag long
+/** Load tests through a driver. It keeps the orders in its own memory, so most tests need no server. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { folderOfTest } from '@seatlog/local-stack/testing';
+import { expect, it } from 'vitest';
+import { fakeShop } from '../testing/fake-shop.ts';
+import { runSeatlog } from '../testing/run-seatlog.ts';
+
+/** Accepts every order, and rejects it if its seat is sold. */
+const DRIVER = `
+const orders = new Map();
+const sold = new Set();
+export default {
+  async order({ seat, buyer, key }) {
+    if (!orders.has(key)) orders.set(key, sold.has(seat) ? 'REJECTED' : 'CONFIRMED');
+    sold.add(seat);
+    return key;
+  },
+  async status({ id }) {
+    return orders.get(id) ?? 'PENDING';
+  },
+};`;
+const TARGET = 'target: http://127.0.0.1:1';
+
+async function load(driver: string, study: string) {
+  const folder = folderOfTest();
+  writeFileSync(join(folder, 'driver.mjs'), driver);
+  writeFileSync(
+    join(folder, 'study.yaml'),
+    `driver: driver.mjs\nrate: 40\nseconds: 1\nsettle: 1s\nthreshold: confirmP99Ms<1m\n${study}`,
+  );
+  const { code, stdout, stderr } = await runSeatlog(`load ${folder}/study.yaml --json --results ${folder}/runs`);
+  return { code, stderr, folder, result: JSON.parse(stdout.trimEnd().split('\n').at(-1) || 'null') };
+}
+
+it('passes a correct service, whose rejected competitors are turned away, and claims nothing that it cannot see', async () => {
+  const { code, result } = await load(DRIVER, TARGET);
+  expect([code, result.buyers]).toEqual([0, { ticket: 36, turnedAway: 4, failed: 0, lost: 0, unfinished: 0 }]);
+  expect(result).toMatchObject({ stages: [], workers: [], partitions: [], brokers: [] });
+});
+
+it('retries a failed request with its key', async () => {
+  const flaky = DRIVER.replace('if (!orders.has(key))', 'const isNew = !orders.has(key); if (isNew)').replace(
+    'return key',
+    "if (isNew) throw new Error('503'); return key",
+  );
+  const { code, result } = await load(flaky, TARGET);
+  expect([code, result.buyers.ticket, result.failures]).toMatchObject([
+    0,
+    36,
+    [{ reason: 'DRIVER_ERROR', requests: 40, buyers: 0 }],
+  ]);
+});
+
+it.each([
+  ['sells a seat twice', 'sold.add(seat);', '', /4 seats were sold twice/],
+  ['loses an order', 'if (!orders', "if (!buyer.endsWith('-7') && !orders", /1 accepted order was lost/],
+  ['ignores the key', 'if (!orders', 'key = crypto.randomUUID(); if (!orders', /4 orders came from repeating/],
+])('fails a service that %s', async (_, from, to, sentence) => {
+  const { code, result } = await load(DRIVER.replace(from, to), TARGET);
+  expect([code, result.problems]).toEqual([1, [expect.stringMatching(sentence)]]);
+});
+
+it.each([
+  ['async status', 'async state', /has no function status/],
+  ['return key', 'return { key }', /order\(\) returned \{ key: .* Return the id/],
+  [
+    'return key',
+    "throw new Error('status 404')",
+    /trial order failed, because the driver's order\(\) threw "status 404"/,
+  ],
+  ['return key', 'await new Promise(() => {})', /order\(\) did not return within 10 s/],
+  ["orders.get(id) ?? 'PENDING'", "'sold'", /status\(\) returned 'sold'/],
+])('ends before the sale if the driver has "%s" as "%s"', async (from, to, message) => {
+  const { code, stderr } = await load(DRIVER.replace(from, to), TARGET);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(message)]);
+});
+
+it.each(['POST /session', 'POST /events/gala/reservations'])(
+  'without a driver, ends at once if the target lacks %s',
+  async (missingRoute) => {
+    const { url } = await fakeShop({ missingRoute });
+    const line = `load --target ${url} --event gala --rate 1 --seconds 600 --think 0 --results ${folderOfTest()}`;
+    const { code, stdout } = await runSeatlog(line);
+    expect([code, stdout]).toEqual([
+      2,
+      expect.stringContaining(`no shop at this URL: ${missingRoute} returned status 404`),
+    ]);
+  },
+);
+
+it('announces its commands, and ends the whole study with the log of one that exits', async () => {
+  const service = `service:
+  set-up: test ! -e ran && touch ran
+  api: echo "no module, with $PARTITIONS partitions and acks=$ACKS"; exit 3
+questions: { first: { partitions: 2 }, second: {} }`;
+  const { code, stderr, folder } = await load(DRIVER, service);
+  expect([code, existsSync(join(folder, 'ran'))]).toEqual([2, true]);
+  expect(stderr).toMatch(/^.*runs these commands.*api exited with code 3.*no module, with 2 partitions and acks=all/s);
+});

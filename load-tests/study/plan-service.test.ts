@@ -1,0 +1,46 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { planStudy } from './plan-study.ts';
+import { parseStudy } from './study-file.ts';
+
+afterEach(() => vi.unstubAllEnvs());
+
+const STUDY = `driver: ${import.meta.filename}
+service: { api: npm start, worker: npm run worker }
+rate: 5
+`;
+const plan = (text: string) => planStudy(parseStudy(text, 'study.yaml'), { overrides: [], command: 'seatlog load' });
+
+it('the file of a run repeats its service, from any folder', () => {
+  const { load } = plan(`${STUDY}topic: orders\nworkers: 2\nfault: [kill:worker-2@1s, kill-api]`).plan;
+  expect(load?.service).toEqual({ folder: process.cwd(), commands: { api: 'npm start', worker: 'npm run worker' } });
+  expect(plan(load?.file ?? '').plan.load).toEqual(load);
+});
+
+it.each([
+  ['fault: kill:relay', /line 4: Cannot kill relay. Available processes: broker-1, api, worker, postgres, redis\./],
+  ['fault: kill-leader', /line 4: The fault kill-leader needs the topic/],
+  ['fault: stall-postgres', /line 4: .* needs Seatlog's shop/],
+  ['key: event', /line 4: --key cannot be used with --driver/],
+  ['profile: page', /line 4: --profile page needs Seatlog's shop/],
+  ['group: workers', /line 4: --group needs --topic/],
+])('refuses %s for a service', (line, message) => {
+  expect(() => plan(STUDY + line)).toThrow(message);
+});
+
+it.each([
+  ['api:', 'web:', /line 2: service has no api/],
+  ['worker:', 'redis:', /line 2: a process cannot have the name/],
+  ['worker:', 'topic:', /line 2: topic is not a command/],
+  [/driver: .*/, '', /service needs a driver/],
+  [/service: .*/, '', /--driver needs a service/],
+])('refuses a study in which %s is "%s"', (from, to, message) => {
+  expect(() => plan(STUDY.replace(from, to))).toThrow(message);
+});
+
+it('with BROKERS, leaves out the questions that make a broker fail, and says so', () => {
+  vi.stubEnv('BROKERS', 'kafka:9092');
+  const faults = { leader: 'kill-leader', broker: 'pause:broker-1', worker: 'kill:worker' };
+  const questions = Object.entries(faults).map(([name, fault]) => `  ${name}: { fault: '${fault}' }`);
+  const { plan: whole } = plan(`${STUDY}topic: orders\nquestions:\n${questions.join('\n')}`);
+  expect([whole.questions, whole.notes.length]).toEqual([['worker'], 2]);
+});
