@@ -6,11 +6,12 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
 import { createTestCluster } from '@seatlog/kafka-testkit';
+import type { LoadResult, StudyResult } from '@seatlog/load-tests';
 import { query, repositoryRoot } from '@seatlog/local-stack';
 import { folderOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
@@ -18,12 +19,15 @@ import { beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { lockAsRepository, runIn } from './install.ts';
 
 const project = join(folderOfSuite(), 'my sale');
+const cache = folderOfSuite();
 const copyStarter = () => runIn(repositoryRoot, 'npm', ['run', '--silent', 'starter', '--', project]);
 
 beforeAll(async () => {
   await copyStarter();
   lockAsRepository(project);
   await runIn(project, 'npm', ['install', '--prefer-offline', '--ignore-scripts', '--no-audit']);
+  const redis = join(repositoryRoot, '.cache/redis');
+  if (existsSync(redis)) cpSync(redis, join(cache, 'seatlog/redis'), { recursive: true, verbatimSymlinks: true });
 });
 
 const read = (file: string): string => readFileSync(join(project, file), 'utf8');
@@ -76,6 +80,47 @@ async function proxyTo(databaseUrl: string): Promise<{ url: string; silence: () 
   url.host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   return { url: url.href, silence: () => sockets.forEach((socket) => void socket.unpipe()) };
 }
+
+async function study(): Promise<{ exitCode: number; results: Record<string, LoadResult> }> {
+  const env = { BROKERS: undefined, DATABASE_URL: undefined, REDIS_URL: undefined, XDG_CACHE_HOME: cache };
+  const running = runIn(project, 'npm', ['run', '--silent', 'study', '--', '--json'], env);
+  const { stdout, stderr } = await running.catch((error: { stdout: string; stderr: string }) => error);
+  onTestFailed(() => void process.stderr.write(stderr));
+  const { exitCode, questions } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '') as StudyResult;
+  return {
+    exitCode,
+    results: Object.fromEntries(questions.flatMap(({ name, result }) => (result ? [[name, result]] : []))),
+  };
+}
+
+it('its study shows what partitions and acks do, and passes', async () => {
+  const { exitCode, results } = await study();
+  const [one, , four] = results['partitions']?.comparison?.values ?? [];
+  expect(one?.figures['confirmedPerSecond']).toBeLessThan((four?.figures['confirmedPerSecond'] ?? 0) / 2);
+  expect(results['acks']?.comparison?.values.map(({ lost }) => lost === 0)).toEqual([false, true]);
+  expect(exitCode).toBe(0);
+}, 900_000);
+
+it('its study finds an early commit, an early response and a missing unique index', async () => {
+  using restoring = new DisposableStack();
+  const edit = (file: string, from: string | RegExp, to: string): void => {
+    const before = read(file);
+    writeFileSync(join(project, file), before.replace(from, to));
+    restoring.defer(() => writeFileSync(join(project, file), before));
+  };
+  edit(
+    'src/worker/decisions.service.ts',
+    'await this.database.transaction().execute(async',
+    'void this.database.transaction().execute(async',
+  );
+  edit('src/worker/decisions.service.ts', 'await this.updateLocks(batch)', 'void this.updateLocks(batch)');
+  edit('src/api/orders.service.ts', 'await this.producer.send', 'void this.producer.send');
+  edit('migrations/001-orders.sql', /CREATE UNIQUE INDEX.*/, '');
+  edit('study.yaml', /(?<=questions:\n)[\s\S]*?(?= {2}worker:)/, '');
+  const { exitCode, results } = await study();
+  const found = [results['worker']?.orders.lost, results['worker']?.orders.soldTwice, results['api']?.orders.lost];
+  expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true]);
+}, 400_000);
 
 it('follows the change of its README while it runs, gets past silent connections, and passes its tests', async () => {
   await using services = await testServices();

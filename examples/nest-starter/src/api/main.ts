@@ -9,8 +9,9 @@ import { SeatLocks } from '../sale/seat-locks.js';
 import { OrdersController } from './orders.controller.js';
 import { OrdersService } from './orders.service.js';
 
+const acks = ({ all: 'all', 1: 1, 0: 0 } as const)[config.ACKS];
 /** A buyer waits for the brokers, so the producer gives up early. */
-const producer = { maxBlockMs: 3000, requestTimeoutMs: 3000, deliveryTimeoutMs: 5000 };
+const producer = { acks, maxBlockMs: 3000, requestTimeoutMs: 3000, deliveryTimeoutMs: 5000 };
 
 @Module({
   imports: [KafkaModule.forRoot({ client, producer })],

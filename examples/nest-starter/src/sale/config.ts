@@ -11,6 +11,12 @@ const schema = z.object({
   PORT: z.coerce.number().int().min(0).max(65_535).default(3000),
   /** If set, the worker or the relay says at `/health` whether it makes progress. */
   HEALTH_PORT: z.coerce.number().int().min(1).max(65_535).optional(),
+  /** The replicas that must have an order before it is accepted. With 1 or 0, a failed broker can lose it. */
+  ACKS: z.enum(['all', '1', '0']).default('all'),
+  /** The number of workers that can share the orders. Kafka can add partitions to a topic, but cannot remove any. */
+  PARTITIONS: z.coerce.number().int().min(1).max(2000).default(6),
+  /** For a study: the worker waits this long for each order, as it would for a slow database. */
+  WORK_PER_SEAT_MS: z.coerce.number().min(0).max(5000).default(0),
   /** Names the topics, the consumer group, the database schema and the keys in Redis, so that sales can share servers. */
   SALE: z
     .string()

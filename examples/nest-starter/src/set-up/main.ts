@@ -1,12 +1,12 @@
 /** Brings the tables and the topics up to date, and exits. It can run again at any time. */
 import { Logger } from '@nestjs/common';
 import { createClient } from '@seatlog/kafka-client';
+import { config } from '../sale/config.js';
 import { client } from '../sale/kafka.js';
 import { topicNames } from '../sale/topics.js';
 import { migrate } from './migrate.js';
 
-/** The number of workers that can share the orders. Kafka can add partitions to a topic, but cannot remove any. */
-const PARTITIONS = 6;
+const { PARTITIONS } = config;
 
 await migrate();
 

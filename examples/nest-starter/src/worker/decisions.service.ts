@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 import type { ConsumedRecord } from '@seatlog/kafka-client';
 import { type FailedRecord, KafkaBatch, OnKafkaEvent } from '@seatlog/kafka-nest';
@@ -36,6 +37,7 @@ export class DecisionsService {
   })
   async decide(records: readonly ConsumedRecord<typeof orders>[]): Promise<void> {
     const batch = records.map(({ value }) => value);
+    if (config.WORK_PER_SEAT_MS > 0) await sleep(config.WORK_PER_SEAT_MS * batch.length);
     await this.database.transaction().execute(async (transaction) => {
       await place(transaction, batch);
     });
