@@ -1,14 +1,15 @@
 /**
- * Sends the same crowds to the whole shop and to the minimal sale, in turns. Both use the same brokers and stores. One
- * generator serves both, because the lab's buyers know only the routes of the shop.
+ * Sends the same crowds to the whole shop and to the minimal sale, in turns. Both use the same brokers and stores.
+ * The minimal sale gets its orders through its driver. No buyer retries or asks for a status, unlike those of a study.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { DriverCalls, FailedCall } from '@seatlog/load-tests';
 import { programFile, repositoryRoot, until } from '@seatlog/local-stack';
-import { BookingApi, Destination, OwnConnections } from '@seatlog/shop-client';
+import { BookingApi } from '@seatlog/shop-client';
 import { thousands } from '../runner/report.ts';
 import { takeTurns } from '../runner/rounds.ts';
 import { type Sale, startSale } from './sale.ts';
@@ -18,8 +19,7 @@ const PATIENCE_MS = 10_000;
 /** Lets both sellers finish the work of their start, or of the previous crowd. */
 const PAUSE_MS = 5000;
 const SETTLING = { intervalMs: 500, timeoutMs: 300_000 };
-/** A seat of the minimal sale is a letter and a number of at most five digits. */
-const SEATS_PER_LETTER = 100_000;
+const MINIMAL_SALE = path.join(repositoryRoot, 'examples', 'minimal-sale');
 
 interface Seller {
   /** Orders the next free seat on a new connection. Returns the status of the response, or null if there is none. */
@@ -52,12 +52,12 @@ export async function measureCrowds(rates: readonly number[], seconds: number): 
   });
   const { brokers, databaseUrl, redisUrl, paymentSimulatorUrl } = sale.endpoints;
   const env = { BROKERS: brokers, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl };
-  using example = spawn(process.execPath, [path.join(repositoryRoot, 'examples', 'minimal-sale', 'main.ts')], {
+  using example = spawn(process.execPath, [path.join(MINIMAL_SALE, 'main.ts')], {
     env: { ...env, PORT: '0' },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exampleUrl = /http:\S+/.exec(String(await once(example.stdout, 'data')))?.[0] ?? '';
-  const sellers = [wholeShop(sale), minimalSale(exampleUrl)];
+  const sellers = [wholeShop(sale), await minimalSale(exampleUrl)];
   const pairs = await Array.fromAsync(rates, (rate, round) =>
     takeTurns(sellers, round, (seller) => measureTurn(seller, rate, seconds)),
   );
@@ -95,19 +95,14 @@ function wholeShop({ endpoints, eventId, spareSeatIds, count }: Sale): Seller {
   };
 }
 
-function minimalSale(url: string): Seller {
-  const destination = new Destination(url);
+async function minimalSale(url: string): Promise<Seller> {
+  const driver = await DriverCalls.load(path.join(MINIMAL_SALE, 'driver.ts'), url);
   let buyers = 0;
   return {
     async order() {
       buyers += 1;
-      const seat = `${'ABC'.charAt(buyers / SEATS_PER_LETTER)}${buyers % SEATS_PER_LETTER}`;
-      const headers = { 'content-type': 'application/json', 'idempotency-key': seat };
-      const body = JSON.stringify({ seat, card: 'tok_ok' });
-      const buyer = new OwnConnections(destination, PATIENCE_MS);
-      const { status } = await buyer.send({ method: 'POST', path: '/orders', headers, body });
-      await buyer.destroy();
-      return status;
+      const id = await driver.order({ seat: buyers, buyer: `buyer-${buyers}`, key: String(buyers) }, PATIENCE_MS);
+      return id instanceof FailedCall ? id.response.status : id === null ? 409 : 202;
     },
     async countCaptured() {
       const payments = (await (await fetch(`${url}/payments`)).json()) as Record<string, string>;

@@ -17,7 +17,6 @@ export {
 export type { ListedRow } from './choose-seats.ts';
 export { Fan, type FanState, type FanWait } from './fan.ts';
 export type { ApiRequest, ApiResponse, NoResponse } from './http-client.ts';
-export { Destination, OwnConnections } from './own-connections.ts';
 export { seatIdsIn, SeatMap } from './seat-map.ts';
 export { Site, type SiteOptions } from './site.ts';
 export { GAVE_UP, type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
