@@ -11,7 +11,6 @@ export type { Plan } from './engine/plan/plan.ts';
 export {
   defaultSettings,
   type SettingDefinition,
-  MAX_OFFERED_RATE,
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';
@@ -28,24 +27,16 @@ export { callerPath, findRun, labDirectory, listRuns, RunFolder, STUDY_FILE } fr
 export { ExitCode, worstExitCode } from './engine/runner/exit-code.ts';
 export { maxOpenFiles } from './engine/machine/network-limits.ts';
 export { lockMachine } from './engine/runner/machine-lock.ts';
-export { levelOf, mergeShards, planRun, runLab, thresholdNames } from './lab.ts';
+export { levelOf, mergeShards, planRun, runLab } from './lab.ts';
 export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
 export { summarizeRun } from './engine/statistics/summarize-run.ts';
 export { markdownTable, markdownText } from './report/tables.ts';
-export { type Curve, curveSchedule, curveSeconds, type Stage } from './engine/generator/arrival-schedule.ts';
+export { type Curve, type Stage } from './engine/generator/arrival-schedule.ts';
 export {
-  type LoadPlan,
-  MAX_LATE_START_MS,
   MAX_LOAD_SECONDS,
   MAX_RATE,
   parseInstant,
-  parseShard,
-  parseStages,
-  parseThreshold,
-  type Threshold,
 } from './engine/plan/load-plan.ts';
-export { loadReaders } from './engine/statistics/load-figures.ts';
-export { isMeantToSellOut } from './levels/sale/buyers/profiles.ts';
 export { compareStudies, terminalStudyComparison } from './report/load/study-gate.ts';
 export { studyJunit, terminalStudyReport } from './report/load/study-formats.ts';
 export { type StudyResult, studyResultOf } from './report/load/study-result.ts';
@@ -55,7 +46,6 @@ export { NO_STUDY, type PlannedStudy, planStudy } from './study/plan-study.ts';
 export { listStudies, readStudy, type Study, withPathsIn } from './study/study-file.ts';
 export { buyersText } from './report/load/conditions.ts';
 export { type LoadResult, loadResultOf } from './report/load/result.ts';
-export { LOAD_FIGURES } from './report/load/test-result.ts';
 export { terminalLoadReport } from './report/load/text.ts';
 export type { ShopAccess } from './levels/sale/trials/target-trial.ts';
 export { junitReport, resultJson } from './report/load/data.ts';
