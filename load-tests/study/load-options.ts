@@ -151,7 +151,7 @@ export const SHOP_OPTIONS = {
   },
   'session-timeout': {
     value: 'time',
-    help: 'how long a silent broker stays a leader, its broker.session.timeout.ms (default: 5s, as in Compose)',
+    help: 'how long a silent broker stays a leader, its broker.session.timeout.ms (default: 5s, as in Compose); implies --brokers 3',
   },
 } as const satisfies Record<string, OptionDefinition>;
 
