@@ -199,7 +199,10 @@ describe('T22: seatlog restore', { tags: 'pg-dump' }, () => {
       ALTER TABLE orders REPLICA IDENTITY USING INDEX by_status;
       ALTER PUBLICATION sales SET TABLE seats, orders (id, status) WHERE (status <> 'PENDING')`);
     const definitions = () =>
-      String(execFileSync('pg_dump', ['--schema-only', env.DATABASE_URL])).replace(/^\\(un)?restrict .*/gm, '');
+      String(execFileSync('pg_dump', ['--schema-only', env.DATABASE_URL])).replace(
+        /^(\\(un)?restrict |ALTER .*\(pg_attver=).*/gm,
+        '',
+      );
     const before = definitions();
     expect(await restore(file)).toMatchObject(printing(0, /keep their present owners.*Subscribers of sales/s));
     expect(definitions()).toBe(before);

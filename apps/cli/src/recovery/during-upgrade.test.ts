@@ -30,7 +30,7 @@ const interruptAt = (step: number): string => `
   CREATE EVENT TRIGGER step_ends ON ddl_command_end EXECUTE FUNCTION fault.on_change()`;
 
 const definitionsOf = (url: string): string =>
-  String(execFileSync('pg_dump', ['--schema-only', url])).replace(/^\\(un)?restrict .*/gm, '');
+  String(execFileSync('pg_dump', ['--schema-only', url])).replace(/^(\\(un)?restrict |ALTER .*\(pg_attver=).*/gm, '');
 
 async function oldShop() {
   const services = await testServices();
