@@ -278,7 +278,7 @@ describe('startStack', () => {
     const withoutPassword = (url: string): string => Object.assign(new URL(url), { password: '' }).href;
     const seed: StackSteps['seed'] = async ({ databaseUrl, redisUrl }) => {
       await expect(query(withoutPassword(databaseUrl), 'SELECT 1')).rejects.toThrow('password');
-      await expect(pingRedis(withoutPassword(redisUrl))).rejects.toThrow('NOAUTH');
+      await expect(pingRedis(withoutPassword(redisUrl).replace('default@', ''))).rejects.toThrow('NOAUTH');
       await Promise.all([query(databaseUrl, 'SELECT 1'), pingRedis(redisUrl)]);
       await abortStart();
     };
