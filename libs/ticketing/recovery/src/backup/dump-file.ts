@@ -8,9 +8,10 @@ import { describeObject, objectsAfter, type ShopObject, shopObjects } from './sh
 export const OTHER_FILE = 'name a file of `seatlog backup`, or of pg_dump --format=custom';
 /** The major version of PostgreSQL whose programs read every format so far. */
 const LATEST_CLIENTS = 18;
-/** A dump of tables alone has these triggers without their functions. A restore then runs their migration again. */
+/** A dump of tables alone has these triggers without their functions. A restore then creates both again. */
 const REVISION_TRIGGERS = {
-  version: 26,
+  /** The part of a migration that defines or replaces them. */
+  definition: /CREATE OR REPLACE FUNCTION seatlog_revise_[^]*/,
   function: { type: 'FUNCTION', name: 'seatlog_revise_event' },
   entry: /\d TRIGGER .+ (events revise|seats revise_after_(insert|update|delete|truncate)) /,
 };
@@ -56,7 +57,7 @@ export async function readDump(programs: PostgresPrograms, file: string, preferr
   const isInDump = (object: ShopObject): boolean => entryPattern(schema, [object]).test(contents);
   const lacksTriggers =
     !isInDump(REVISION_TRIGGERS.function) && applied.some(({ name }) => name === 'revision-triggers');
-  const migrations = lacksTriggers ? repeating(REVISION_TRIGGERS.version, planFor(applied)) : planFor(applied);
+  const migrations = lacksTriggers ? repeatingTriggers(planFor(applied)) : planFor(applied);
   const { found = [], absent = [] } = Object.groupBy(objectsAfter(migrations.applied), (each) =>
     isInDump(each) ? 'found' : 'absent',
   );
@@ -99,11 +100,16 @@ function planFor(applied: Parameters<typeof planMigrations>[0]): MigrationPlan {
   }
 }
 
-function repeating(version: number, { applied, pending, renumbering }: MigrationPlan): MigrationPlan {
+function repeatingTriggers({ applied, pending, renumbering }: MigrationPlan): MigrationPlan {
+  const repeated = applied.flatMap((each) => {
+    const sql = isOwnMigration(each) ? undefined : REVISION_TRIGGERS.definition.exec(each.sql)?.[0];
+    return sql === undefined ? [] : { ...each, sql };
+  });
+  const versions = repeated.map(({ version }) => version);
   return {
-    applied: applied.filter((each) => each.version !== version),
-    pending: [...applied.filter((each) => each.version === version), ...pending],
-    renumbering: `${renumbering} DELETE FROM schema_migrations WHERE version = ${version};`,
+    applied: applied.filter(({ version }) => !versions.includes(version)),
+    pending: [...repeated, ...pending],
+    renumbering: `${renumbering} DELETE FROM schema_migrations WHERE version IN (${versions.join(', ')});`,
   };
 }
 
