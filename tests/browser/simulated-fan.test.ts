@@ -205,7 +205,7 @@ describe('a rehearsal', () => {
       figures: { failedBuyers: 0 },
       rehearsal: { foundPace: { limit: 'seats', larger: { command: expect.stringContaining('--pace find') } } },
     });
-    expect(readFileSync(result.report, 'utf8')).toContain('aria-label="The pace of the queue"');
+    expect(readFileSync(result.report, 'utf8')).toContain('aria-label="The queue, per second"');
     expect(await (await fetch(url, { headers })).json()).toMatchObject({ pace: 7, maxPace: null });
   });
 
@@ -229,7 +229,7 @@ describe('a rehearsal', () => {
   it('fails without the seat projector', { tags: 'long' }, async () => {
     stack.process('seat-projector').kill();
     expect(await rehearse('--event faulty --fans 2 --settle 1')).toMatchObject({
-      exitCode: 1,
+      exitCode: 99,
       verdict: expect.arrayContaining([
         expect.stringMatching(/^2 of 2 fans saw an error while loading the seat map: .*seat projector/),
       ]),
