@@ -6,9 +6,12 @@ export function textFaults(element: Locator): Promise<string[]> {
     await document.fonts.ready;
     const SLACK = 1.5;
     const faults = new Set<string>();
-    /** What is scrolled out of one element does not lie on what follows that element. */
-    const scrollerOf = (inner: Element | null): Element | null =>
-      inner === null || getComputedStyle(inner).overflowY === 'auto' ? inner : scrollerOf(inner.parentElement);
+    /** What is scrolled out of one element does not lie on what follows it, and neither does what passes behind a sticky one. */
+    const scrollerOf = (inner: Element | null): Element | null => {
+      if (inner === null) return null;
+      const { overflowY, position } = getComputedStyle(inner);
+      return overflowY === 'auto' || position === 'sticky' ? inner : scrollerOf(inner.parentElement);
+    };
     const boxes = [...root.querySelectorAll('img, svg')].map((picture) => {
       const { left, right, top, bottom } = picture.getBoundingClientRect();
       return { name: 'a picture', scroller: scrollerOf(picture), left, right, top, bottom };
