@@ -41,7 +41,10 @@ async function startDatabase(schema = 'public') {
       putOnSale(url, { eventId, name: eventId, startsAt: new Date(0), currency: 'EUR', sections }),
     /** Definitions, grants, rows and sequences, but not the state of the replay. */
     dump: () =>
-      spawn('pg_dump', ['--exclude-table-data=*.recovery', url]).stdout.replaceAll(/^\\(un)?restrict .*/gm, ''),
+      spawn('pg_dump', ['--exclude-table-data=*.recovery', url]).stdout.replaceAll(
+        /^(\\(un)?restrict |ALTER .*\(pg_attver=).*/gm,
+        '',
+      ),
   };
 }
 
