@@ -112,6 +112,6 @@ describe('the console states only what is true', { tags: 'chromium' }, () => {
     await page.route('**/api/produce', (route) => route.abort(), { times: 1 });
     await click(page, 'Measure now');
     await page.getByText('Sending…').waitFor({ state: 'detached' });
-    expect(await page.getByRole('alert').innerText()).toContain('does not respond');
+    expect(await page.getByRole('alert').innerText()).toContain('This may have been done');
   });
 });
