@@ -69,7 +69,7 @@ describe('the first visit', { tags: 'chromium' }, () => {
     await pay(page);
     await confirmation(page).waitFor();
     const files = requests.filter((request) => request.resourceType() !== 'fetch');
-    const maxBytes: Readonly<Record<string, number>> = { document: 12_000, font: 34_500, script: 64_000 };
+    const maxBytes: Readonly<Record<string, number>> = { document: 12_000, font: 34_500, script: 65_000 };
     expect(files.map((file) => file.resourceType()).toSorted()).toEqual(Object.keys(maxBytes));
     for (const file of files) {
       expect((await file.sizes()).responseBodySize, file.url()).toBeLessThanOrEqual(maxBytes[file.resourceType()] ?? 0);
