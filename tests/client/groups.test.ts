@@ -297,7 +297,11 @@ describe('a member of a group', () => {
     await client.producer().sendAll(topic, [{ value: 'a', partition: 0 }]);
     const options = { groupId: topic, topics: [topic], groupInstanceId: 'same', ...SESSION } as const;
     const lost: number[] = [];
-    const first = client.consumer({ ...options, onLost: (partitions) => void lost.push(partitions.length) });
+    const first = client.consumer({
+      ...options,
+      autoOffsetReset: 'latest',
+      onLost: (partitions) => void lost.push(partitions.length),
+    });
     const ended = first
       .batches()
       .next()
