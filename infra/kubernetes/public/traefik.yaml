@@ -1,4 +1,4 @@
-# For Traefik as the ingress controller. docs/kubernetes.md#the-ingress-controller says how to use this file.
+# For Traefik. docs/reference/kubernetes.md#retries-in-the-ingress-controller says how to use this file.
 # Kubernetes keeps the pods of a lost node in their Services for 50 s. Traefik then soon tries another pod instead.
 apiVersion: traefik.io/v1alpha1
 kind: ServersTransport
