@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { expect, it } from 'vitest';
-import { fillBlocks, headline, PAGES } from './blocks.ts';
+import { fillBlocks, headline, PAGES, tables } from './blocks.ts';
 import type { Result } from './measurements.ts';
 
 const resultOf = (...runs: Result['runs']): Result => ({ command: 'measure', runs });
@@ -19,25 +19,40 @@ it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those w
   expect(withoutSpike(filled)).toBe(withoutSpike(page));
 });
 
+it('keeps the figures of the README within six lines', () => {
+  const readme = readFileSync(path.join(repositoryRoot, 'README.md'), 'utf8');
+  const page = fillBlocks(readme, PAGES['README.md'] ?? {}, {
+    sale: resultOf({}),
+    spike: spike(500),
+    kafka: resultOf({ 'consume isWarm': 0 }),
+  });
+  const [section = ''] = /(?<=^## Figures\n)[^]*?(?=^## )/m.exec(page) ?? [];
+  const lines = section.split('\n').filter((line) => line !== '' && !line.startsWith('<!--'));
+  expect(section).toContain('docs/performance.md');
+  expect(lines.length).toBeLessThanOrEqual(6);
+});
+
 it('says what happens to the buyers of the shop and of the minimal sale', () => {
-  const text = headline({ spike: spike(500) }).replaceAll('\n', ' ');
-  expect(text).toMatch(/250 orders per second\W+responds to every buyer, .* within 1.0 s/);
-  expect(text).toMatch(/accepts 500 per second.* leaves 4,000 buyers without a response, .* within 9.6 s/);
+  expect(headline({ spike: spike(500) })).toMatch(/250 orders per second\W+and responds to every buyer\./);
+  const table = tables({ spike: spike(500) });
+  expect(table).toContain('| 250 (200–300) | 500 |');
+  expect(table).toContain('| 1.0 | 9.6 |');
+  expect(table).toContain('| 0 | 4,000 |');
 });
 
 it('does not say that every buyer has a response if one run left some without', () => {
   const runs = [5000, 0, 0].map((ownUnserved) => ({ ...spike(500).runs[0], ownUnserved }));
-  expect(headline({ spike: resultOf(...runs) })).toContain('responds to every buyer in most runs,');
+  expect(headline({ spike: resultOf(...runs) })).toContain('responds to every buyer in most runs');
 });
 
 it('publishes the medians of a spike', () => {
-  const runs = [700, 1300, 800].map((ownP99Ms) => ({ ...spike(500).runs[0], ownP99Ms }));
-  expect(headline({ spike: resultOf(...runs) })).toContain('within 0.80 s');
+  const runs = [700, 1300, 800].map((ownAccepted) => ({ ...spike(500).runs[0], ownAccepted }));
+  expect(headline({ spike: resultOf(...runs) })).toContain('800 orders per second');
 });
 
 it('says that a Kafka that has not warmed up favours Seatlog', () => {
-  expect(headline({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 0 }) })).toContain(
+  expect(tables({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 0 }) })).toContain(
     'for "1 KiB, synced", which favours Seatlog',
   );
-  expect(headline({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 1 }) })).not.toContain('favours Seatlog');
+  expect(tables({ kafka: resultOf({ 'consume isWarm': 1, 'synced isWarm': 1 }) })).not.toContain('favours Seatlog');
 });

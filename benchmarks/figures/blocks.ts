@@ -15,6 +15,7 @@ const wholeSeconds: Format = (ms) => thousands(ms / 1000);
 const seconds: Format = (ms) => (ms / 1000).toFixed(ms < 1000 ? 2 : 1);
 const ratio: Format = (value) => value.toFixed(2);
 
+/** The README has only the main figures. Their ranges and conditions are in the tables. */
 const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
 const TABLES: Blocks = {
   sale: saleBlock,
@@ -57,19 +58,12 @@ function textsOf(blocks: Blocks, results: Results): (readonly [name: string, tex
 }
 
 function saleSentences(sale: Result): string {
-  return `**A whole sale.** ${typical(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and then queue, choose seats and pay. All ${typical(sale, 'seats')} seats are
-**sold after ${typical(sale, 'soldOutMs', wholeSeconds)} s**, none of them twice, and 99 % of the buyers have their tickets within **${typical(sale, 'payToTicketP99Ms', seconds)} s** of pressing Pay.`;
+  return `**A whole sale.** ${typical(sale, 'fans')} fans arrive within ${ARRIVAL_SECONDS} s, and all ${typical(sale, 'seats')} seats are **sold after ${typical(sale, 'soldOutMs', wholeSeconds)} s**, none of them twice.
+99 % of the buyers have their tickets within ${typical(sale, 'payToTicketP99Ms', seconds)} s of pressing Pay.`;
 }
 
 function spikeSentences(spike: Result): string {
-  const treatment = (seller: string): string => {
-    const served = whoIsServed(valuesOf(spike, `${seller}Unserved`));
-    return `${served}, and 99 % of its responses come within ${typical(spike, `${seller}P99Ms`, seconds)} s`;
-  };
-  return `**A spike.** When ${typical(spike, 'rate')} buyers per second order without pages or a queue, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**,
-${treatment('own')}. The much simpler
-[minimal sale](examples/minimal-sale/README.md) accepts ${typical(spike, 'peerAccepted')} per second; it
-${treatment('peer')}.`;
+  return `**A spike.** Of ${typical(spike, 'rate')} buyers per second, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**, and ${whoIsServed(valuesOf(spike, 'ownUnserved'))}.`;
 }
 
 function whoIsServed(unservedByRun: readonly number[]): string {
@@ -79,20 +73,9 @@ function whoIsServed(unservedByRun: readonly number[]): string {
 }
 
 function kafkaSentences(kafka: Result): string {
-  const speed = (name: string): string => `**${typical(kafka, name, ratio)} times**`;
   const share = (name: string): string => typical(kafka, name, percent);
-  const cold = coldRows(kafka);
-  const caveat =
-    cold.length === 0 ? '' : `\nKafka had not finished warming up for ${cold.join(' and ')}, which favours Seatlog.`;
-  return `**The broker.** Three brokers that sync each batch, as the shop's do, write ${speed('synced rateRatio')} as fast as three nodes of
-Apache Kafka ${KAFKA_VERSION} do in Kafka's best round, when all nodes and the client share ${fingerprint().cores} cores. They need ${share('synced cpuRatio')} of Kafka's
-CPU time for that, ${share('single-synced cpuRatio')} for single small records, ${share('consume cpuRatio')} for reading, and ${share('synced memoryRatio')} of its memory.${caveat}`;
-}
-
-function coldRows(kafka: Result): string[] {
-  return Object.entries(KAFKA_ROWS)
-    .filter(([row]) => valuesOf(kafka, `${row} isWarm`).includes(0))
-    .map(([, label]) => `"${label}"`);
+  return `**The broker.** Three brokers that sync each batch, as the shop's do, write **${typical(kafka, 'synced rateRatio', ratio)} times** as fast as three nodes of
+Apache Kafka ${KAFKA_VERSION} on the same cores. They use ${share('synced memoryRatio')} of its memory, and ${share('single-synced cpuRatio')} of its CPU time for single small records.`;
 }
 
 function saleBlock(sale: Result): string {
@@ -124,7 +107,7 @@ function spikeBlock(spike: Result): string {
     row('buyers without a response', 'Unserved'),
   ]);
   return `One generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
-in turns. Both use the same three brokers, PostgreSQL and Redis. A turn ends when its payments are captured.
+alternately. Both use the same three brokers, PostgreSQL and Redis. A run ends when its payments are captured.
 
 ${table}`;
 }
@@ -148,9 +131,18 @@ function kafkaBlock(kafka: Result): string {
       figure(kafka, `${row} warmUpRounds`),
     ]),
   ]);
-  return `While they write and sync, Seatlog's nodes use ${typical(kafka, 'synced memory')} MiB of memory, and those of Kafka ${KAFKA_VERSION} use ${typical(kafka, 'synced peerMemory')} MiB.
+  return `While they write and sync, Seatlog's nodes use ${typical(kafka, 'synced memory')} MiB of memory, and those of Kafka ${KAFKA_VERSION} use ${typical(kafka, 'synced peerMemory')} MiB.${warmUpCaveat(kafka)}
 
 ${table}`;
+}
+
+function warmUpCaveat(kafka: Result): string {
+  const cold = Object.entries(KAFKA_ROWS)
+    .filter(([row]) => valuesOf(kafka, `${row} isWarm`).includes(0))
+    .map(([, label]) => `"${label}"`);
+  return cold.length === 0
+    ? ''
+    : `\nKafka had not finished warming up for ${cold.join(' and ')}, which favours Seatlog.`;
 }
 
 function followersBlock(followers: Result): string {
@@ -167,7 +159,7 @@ function followersBlock(followers: Result): string {
   ]);
 }
 
-/** Returns the median. The README leaves the range to the page on performance. */
+/** Returns the median. */
 function typical(result: Result, name: string, format: Format = thousands): string {
   return format(median(valuesOf(result, name)));
 }
