@@ -7,6 +7,8 @@ import { repositoryFiles } from '../../scripts/repository-files.ts';
 
 /** The manual can be read in an evening. To add a topic, remove another, or put the facts beside their code. */
 const MAX_PAGES = 19;
+/** Of the README and the guides together, counted as by `wc -w`. Edge cases belong in the reference. */
+const MAX_WORDS = 22_000;
 
 const exists = (file: string) => existsSync(join(repositoryRoot, file));
 const read = (file: string) => readFileSync(join(repositoryRoot, file), 'utf8');
@@ -41,6 +43,12 @@ function leadsSomewhere(link: string, from: string): boolean {
 describe('the manual', () => {
   it(`has at most ${MAX_PAGES} pages`, () => {
     expect(manual.length).toBeLessThanOrEqual(MAX_PAGES);
+  });
+
+  it(`has at most ${MAX_WORDS} words in the README and the guides`, () => {
+    const guides = manual.filter((page) => /^(README|docs\/)/.test(page));
+    expect(guides).toEqual(expect.arrayContaining(['README.md', 'docs/tour.md']));
+    expect(guides.flatMap((page) => matches(read(page), /(\S+)/g)).length).toBeLessThanOrEqual(MAX_WORDS);
   });
 
   it('is listed in the README', () => {
