@@ -28,7 +28,7 @@ export async function compareAppends(shape: AppendShape, rounds: number): Promis
       flushMessages: synced ? 1 : Number.POSITIVE_INFINITY,
     },
   });
-  const title = `append ${batchesPerTurn} x ${batchBytes / KIB} KiB per turn, ${durability}`;
+  const title = `append ${batchesPerTurn} x ${batchBytes / KIB} KiB per iteration, ${durability}`;
   const subjects = [logSubject(opened.log, batches), ...rawSubjects(raw, batches, synced)];
   return await compare({ title, unitsPerCall: (batchBytes * batchesPerTurn) / 1e6, unit: 'MB', subjects }, rounds);
 }
@@ -54,7 +54,7 @@ function rawSubjects(file: RotatingFile, batches: readonly Uint8Array[], synced:
     return [{ name: 'writevSync + fdatasync (pool)', work: () => file.writeAndSync(batches) }];
   }
   return [
-    { name: 'writevSync, one per turn', work: () => file.writeInTurn(batches) },
+    { name: 'writevSync, one per iteration', work: () => file.writeInTurn(batches) },
     { name: 'writev in the pool', work: () => file.writeInPool(batches) },
     { name: 'writevSync alone', work: () => file.write(batches) },
   ];

@@ -33,6 +33,6 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
       return `${time.padStart(7)} ${' '.repeat(start)}${'█'.repeat(end - start)}`.padEnd(8 + TEXT_WIDTH);
     }),
   ]);
-  const header = ['stage', ...columns.map(({ title }) => title)];
+  const header = ['phase', ...columns.map(({ title }) => title)];
   return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
 }

@@ -176,7 +176,7 @@ export const configurationSchema = z
       .duration()
       .default(30_000)
       .describe(
-        'Interval at which the sold seats in Redis are compared with the database, or four times that under overload. Events without buyers take turns.',
+        'Interval at which the sold seats in Redis are compared with the database, or four times that under overload. Events without buyers are compared less often.',
       ),
     SEAT_LIST_CACHE_MS: field
       .duration({ min: 0 })

@@ -10,6 +10,6 @@ export function largestStages(all: readonly OrderStage[]): string[] {
     const [largest] = stages.toSorted((a, b) => b[column] - a[column]);
     if (largest === undefined) return [];
     const total = sum(stages.map((stage) => stage[column]));
-    return `The largest stage of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} to the ticket.`;
+    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} to the ticket.`;
   });
 }

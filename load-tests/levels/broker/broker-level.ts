@@ -122,7 +122,7 @@ function notes(cells: readonly Settings[]): readonly string[] {
     cells.some(({ transactions }) => transactions === 'on') &&
       'A transaction contains the records that became due during the previous one, and its commit acknowledges them. Transactions need idempotence, and their markers count as batches.',
     cells.some(({ client }) => client === 'raw') &&
-      'The raw client sends one batch per request to the partitions in turn, without keys, idempotence or retries.',
+      'The raw client sends one batch per request to one partition after another, without keys, idempotence or retries.',
     cells.some(({ rate }) => rate === 'max') &&
       'At the maximum rate, a measurement ends early once it has written 1 GB.',
     hasFaults &&

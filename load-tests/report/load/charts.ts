@@ -131,7 +131,7 @@ export function stageCharts({ stages }: TestResult, scope: Scope): Content {
       Plot.text(bars, { y: 'name', text: 'time', frameAnchor: 'right', dx: 54, fill: 'var(--ink)' }),
     ];
     const chart = plot(
-      [`Stages of the ${title}`, ...scope].join(', '),
+      [`Phases of the ${title}`, ...scope].join(', '),
       {
         height: BAR_HEIGHT * bars.length,
         marginTop: 0,

@@ -58,7 +58,7 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
       settings.think > 0 &&
       `Buyers think for up to ${formatMs(2 * settings.think)} before they pay. The time of selling leaves that out.`,
     step &&
-      `The stages, the members and the timeline are those of the step with ${plural(step.offeredPerSecond, 'buyer')} per second.`,
+      `The phases, the members and the timeline are those of the step with ${plural(step.offeredPerSecond, 'buyer')} per second.`,
     count > 0 && count < MIN_P99_SAMPLES && `A p99 is rough with fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
     ...notes,
     usageText(load?.target, attempt),

@@ -213,7 +213,7 @@ function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], toler
     const stage = stages.find((one) => stageFigure(one) === name);
     return {
       name,
-      label: stage ? `stage "${stage.name}"` : saleLabel(name),
+      label: stage ? `phase "${stage.name}"` : saleLabel(name),
       before,
       after,
       allowed: worstAllowed(name, before, tolerance),

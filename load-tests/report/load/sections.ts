@@ -56,7 +56,7 @@ export function testSections(test: TestResult, maxRows: number): Section[] {
     {
       title: 'Where the time went',
       guide:
-        'The way of the accepted orders. A typical order is the mean of the fifth of them around the median time to the ticket, so its stages need not match the median response. The division between the partition and the worker is an estimate.',
+        'The way of the accepted orders. A typical order is the mean of the fifth of them around the median time to the ticket, so its phases need not match the median response. The division between the partition and the worker is an estimate.',
       style: 'stages',
       table: stageTable(test.stages),
       notes: largestStages(test.stages),

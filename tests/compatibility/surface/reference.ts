@@ -43,7 +43,7 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   TOKEN_SECRET_FILE: 'Set in Compose, to tell `backup` and `restore` that the shop has a generated secret.',
   BACKUP_FOLDER: 'Folder of the daily backups, whose age and disk `doctor` checks. Compose and Kubernetes set it.',
   SHOP_PROXY: 'Set in Compose to the host of the proxy, which `doctor` visits before it tries `SHOP_URL`.',
-  STAGE_URL: 'The stage of Compose, whose ghost buyers pause during an audit.',
+  STAGE_URL: 'The supervisor of Compose, whose ghost buyers pause during an audit.',
   STAGE_FOLDER: 'Its data, from which a load test learns what is simulated.',
   OTEL_EXPORTER_OTLP_ENDPOINT: 'Collector to which the services send traces. Setting it turns tracing on.',
   OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: 'The same for traces alone, with the full path.',

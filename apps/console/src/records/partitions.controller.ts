@@ -46,7 +46,7 @@ export class PartitionsController {
     return (await this.replicas.request(replica, name, `lookup?offset=${offset}`)).json();
   }
 
-  /** The index file as base64, also while the broker is down. Needs a stage. */
+  /** The index file as base64, also while the broker is down. Needs `STAGE_URL`. */
   @Get('index')
   async index(
     @Param(partitionName) name: PartitionName,

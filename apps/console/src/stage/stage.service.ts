@@ -56,7 +56,7 @@ export class StageService {
   async request<T>(method: string, path: string, body?: object): Promise<T> {
     const { STAGE_URL, OPERATOR_SECRET = '', STAGE_KEY = OPERATOR_SECRET } = this.configuration;
     if (STAGE_URL === undefined) throw new NotFoundException(NO_STAGE);
-    const response = await requestControl('The stage', new URL(path, STAGE_URL), STAGE_KEY, { method, body });
+    const response = await requestControl('The supervisor', new URL(path, STAGE_URL), STAGE_KEY, { method, body });
     return (await response.json()) as T;
   }
 }

@@ -21,7 +21,8 @@ const MAP_URL = `http://seat-projector:${HTTP_PORT}`;
 
 function required(name: string): string {
   const value = process.env[name];
-  if (!value) throw new CommandError(`${name} is not set. docker-compose.yml has the variables of the stage.`);
+  if (!value)
+    throw new CommandError(`${name} is not set. docker-compose.yml has the variables of the service "stage".`);
   return value;
 }
 
@@ -93,7 +94,7 @@ await runCommand(async (signal) => {
       return [...containers.services, ...containers.workers];
     },
   });
-  printLog('The stage is ready.');
+  printLog('The supervisor is ready.');
   if (!signal.aborted) await once(signal, 'abort');
   await ghostBuyers.stop();
   stack.simulate({ workPerSeatMs: 0, replicaDistanceMs: 0 });
