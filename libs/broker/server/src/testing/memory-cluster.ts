@@ -5,7 +5,8 @@
 import { type Api, apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { imageRecords, type MetadataImage } from '@seatlog/metadata-quorum';
 import { ManualClock, ManualTurns, MemoryFileSystem, MemoryNetwork, SeededRandom } from '@seatlog/runtime/testing';
-import { startBroker } from '../broker.ts';
+import { type RunningBroker, startBroker } from '../broker.ts';
+import type { BrokerPorts } from '../broker-ports.ts';
 import { loadConfig } from '../config/load.ts';
 import { startController } from '../controller-node.ts';
 import { createLogger } from '../logger.ts';
@@ -13,6 +14,7 @@ import type { NodeOptions, RunningNode } from '../node-options.ts';
 import type { PeerChannel, PeerOutcome } from '../network/peer-channel.ts';
 import { peerChannel } from '../network/peer-connections.ts';
 import type { InterceptedRequest } from '../requests/request-interceptor.ts';
+import type { BrokerServices } from '../requests/services.ts';
 import { NetworkCuts } from './network-cuts.ts';
 import { newTopic } from './requests.ts';
 import { StoppablePorts } from './stoppable-ports.ts';
@@ -31,6 +33,8 @@ export interface MemoryClusterOptions {
   /** Added to `settings` for single nodes, by node id. */
   readonly nodeSettings?: Readonly<Record<number, Readonly<Record<string, string>>>>;
   readonly interceptor?: (nodeId: number, request: InterceptedRequest) => void;
+  /** Called for each new process, to give it a faulty clock or network. */
+  readonly wrapPorts?: (nodeId: number, ports: BrokerPorts) => BrokerPorts;
 }
 
 export interface MemoryNode {
@@ -90,6 +94,12 @@ export class MemoryCluster implements AsyncDisposable {
     return running.quorum;
   }
 
+  /** Returns undefined unless the node is a running broker. */
+  services(id: number): BrokerServices | undefined {
+    const running: Partial<RunningBroker> | null | undefined = this.#nodes.get(id)?.running;
+    return running?.services;
+  }
+
   /** The newest metadata of any running voter. */
   get image(): MetadataImage {
     const images = this.#options.voters.flatMap((id) => this.#nodes.get(id)?.running?.quorum.image ?? []);
@@ -142,6 +152,14 @@ export class MemoryCluster implements AsyncDisposable {
     node.running?.abandon();
     node.process?.end();
     node.running = null;
+  }
+
+  /** Empties the disk of a node that is not running. */
+  wipe(id: number): void {
+    const { files } = this.node(id);
+    files.crash({ type: 'power' });
+    removeContents(files, '/logs');
+    files.syncDirectory('/logs');
   }
 
   /** Like SIGSTOP. */
@@ -268,16 +286,17 @@ export class MemoryCluster implements AsyncDisposable {
       ...this.#options.settings,
       ...this.#options.nodeSettings?.[id],
     };
-    const process = new StoppablePorts({
+    const ports = {
       fileSystem: files,
       clock,
       timers: clock,
       turns,
       random: new SeededRandom(this.#random.uint32()),
       network: this.cuts.networkOf(id, network, nodeAt),
-    });
+    };
+    const { interceptor, wrapPorts } = this.#options;
+    const process = new StoppablePorts(wrapPorts?.(id, ports) ?? ports);
     node.process = process;
-    const { interceptor } = this.#options;
     return {
       ...(interceptor === undefined ? {} : { interceptor: (request) => interceptor(id, request) }),
       config: loadConfig({ overrides: new Map(Object.entries(overrides)) }).config,
@@ -301,6 +320,15 @@ function controllerPort(id: number): number {
   return CONTROLLER_PORTS + id;
 }
 
-function nodeAt(port: number): number {
+export function nodeAt(port: number): number {
   return port - (port >= CLIENT_PORTS ? CLIENT_PORTS : CONTROLLER_PORTS);
+}
+
+function removeContents(files: MemoryFileSystem, folder: string): void {
+  for (const { name, type } of files.readDirectory(folder)) {
+    const path = `${folder}/${name}`;
+    if (type === 'directory') removeContents(files, path);
+    if (type === 'directory') files.removeDirectory(path);
+    else files.unlink(path);
+  }
 }

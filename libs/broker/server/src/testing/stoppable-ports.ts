@@ -23,6 +23,7 @@ export class StoppablePorts {
   #isStopped = false;
   #isDead = false;
   #late: (() => void)[] = [];
+  readonly #accepted: IncomingStream[] = [];
 
   constructor(inner: BrokerPorts) {
     this.ports = {
@@ -47,10 +48,11 @@ export class StoppablePorts {
     for (const action of this.#late.splice(0)) action();
   }
 
-  /** Ends the process: nothing of it runs afterwards. */
+  /** Ends the process: nothing of it runs afterwards, and the connections that wait for it are closed. */
   end(): void {
     this.#isDead = true;
     this.#late = [];
+    for (const stream of this.#accepted.splice(0)) stream.destroy();
   }
 
   #run(action: () => void): void {
@@ -85,7 +87,10 @@ export class StoppablePorts {
       hostname: () => inner.hostname(),
       listen: (address, events) =>
         inner.listen(address, {
-          accepted: (stream) => this.#run(() => events.accepted(this.#incoming(stream))),
+          accepted: (stream) => {
+            this.#accepted.push(stream);
+            this.#run(() => events.accepted(this.#incoming(stream)));
+          },
           failed: (error) => this.#run(() => events.failed(error)),
         }),
       connect: (address, receiver) => {

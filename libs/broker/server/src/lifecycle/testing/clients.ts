@@ -3,19 +3,22 @@
  *
  * - Idempotent producers with acks=all. Their acknowledged records are committed, in the order in which they were sent.
  * - In some seeds, a producer with acks=1, whose records let the logs diverge.
- * - A consumer group, which reads only committed records, and in the end has read all of them.
+ * - A consumer group whose members come and go. It reads only committed records, and in the end has read all of them.
  */
 import assert from 'node:assert/strict';
-import type { KafkaClient, Producer } from '@seatlog/kafka-client';
+import type { Producer } from '@seatlog/kafka-client';
 import type { SeededRandom } from '@seatlog/runtime/testing';
 import { spawnClient } from '../../transactions/testing/client-process.ts';
 import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 import type { PartitionChecker } from './partition-checker.ts';
-import { PARTITIONS, pick, TOPIC } from './profile.ts';
+import { PARTITIONS, pick, type Profile, TOPIC } from './profile.ts';
 
+export const GROUP = 'readers';
 const LIMITS = { deliveryTimeoutMs: 6000, maxBlockMs: 2000 };
 const REJOIN_MS = 500;
+/** The number of keys in a compacted topic. */
+const KEYS = 12;
 
 interface Writer {
   readonly producer: Producer;
@@ -34,11 +37,16 @@ export class Clients {
   readonly #trace: (line: string) => void;
   readonly #writers: readonly Writer[];
   readonly #readValues = new Set<string>();
+  readonly #hasKeys: boolean;
+  readonly #groupProtocol: 'classic' | 'consumer';
+  /** The functions that end the members, from the oldest. */
+  readonly #members: (() => void)[] = [];
   #sent = 0;
 
   constructor(
     cluster: TransactionCluster,
     checker: ClusterChecker,
+    { oldRecords }: Profile,
     random: SeededRandom,
     trace: (line: string) => void,
   ) {
@@ -46,14 +54,20 @@ export class Clients {
     this.#checker = checker;
     this.#random = random;
     this.#trace = trace;
+    this.#hasKeys = oldRecords === 'compacted';
+    this.#groupProtocol = pick(random, ['classic', 'consumer'] as const);
     this.#writers = [true, random.oneIn(2)].map((isIdempotent, index) => {
       const { client } = spawnClient(cluster, random, `producer-${index}`);
       const producer = client.producer({ ...LIMITS, acks: isIdempotent ? 'all' : 1, enableIdempotence: isIdempotent });
       return { producer, isIdempotent, latest: new Map() };
     });
     for (const writer of this.#writers) this.#keepWriting(writer, 50 + random.below(300));
-    const groupProtocol = pick(random, ['classic', 'consumer'] as const);
-    for (const name of ['member-0', 'member-1']) this.#join(spawnClient(cluster, random, name).client, groupProtocol);
+    for (let count = 0; count < 2; count += 1) this.#addMember();
+  }
+
+  replaceMember(): void {
+    this.#members.shift()?.();
+    this.#addMember();
   }
 
   /** Returns whether an idempotent producer gets an acknowledgement from each partition. */
@@ -62,8 +76,13 @@ export class Clients {
     return (await Promise.all(PARTITIONS.map((partition) => this.#write(writer, partition)))).every(Boolean);
   }
 
-  hasGroupRead({ history }: PartitionChecker, fromOffset: number): boolean {
-    return history.entries().every(([offset, { value }]) => offset < fromOffset || this.#readValues.has(value));
+  hasGroupRead(partition: PartitionChecker): boolean {
+    const { history, startOffset } = partition;
+    return history
+      .entries()
+      .every(
+        ([offset, { value }]) => this.#readValues.has(value) || offset < startOffset || partition.isObsolete(offset),
+      );
   }
 
   #keepWriting(writer: Writer, maxPauseMs: number): void {
@@ -78,7 +97,7 @@ export class Clients {
     const value = `record ${number}`;
     this.writesInFlight += 1;
     const written = await producer
-      .send({ topic: TOPIC, partition, value })
+      .send({ topic: TOPIC, partition, value, ...(this.#hasKeys && { key: String(this.#random.below(KEYS)) }) })
       .catch((error: unknown) => this.#trace(`${value} gets ${String(error)}`));
     this.writesInFlight -= 1;
     if (written === undefined || !isIdempotent) return false;
@@ -98,14 +117,18 @@ export class Clients {
   }
 
   /** A member that fails is replaced, like a service that is restarted. */
-  #join(client: KafkaClient, groupProtocol: 'classic' | 'consumer'): void {
-    const member = client.consumer({
-      groupId: 'readers',
+  #addMember(): void {
+    const process = spawnClient(this.#cluster, this.#random, 'member');
+    const groupProtocol = this.#groupProtocol;
+    const member = process.client.consumer({
+      groupId: GROUP,
       topics: [TOPIC],
       groupProtocol,
       isolationLevel: pick(this.#random, ['read_committed', 'read_uncommitted'] as const),
       ...(groupProtocol === 'classic' && { sessionTimeoutMs: 2000, heartbeatIntervalMs: 300, maxPollIntervalMs: 5000 }),
     });
+    const end = (): void => (this.#random.oneIn(2) ? process.kill() : void member.close().catch(() => {}));
+    this.#members.push(end);
     member
       .run({
         handler: ({ partition, offset, value: bytes }) => {
@@ -121,7 +144,9 @@ export class Clients {
       })
       .catch((error: unknown) => {
         this.#trace(`a member gets ${String(error)}`);
-        this.#cluster.clock.schedule(REJOIN_MS, () => this.#join(client, groupProtocol));
+        if (!this.#members.includes(end)) return;
+        this.#members.splice(this.#members.indexOf(end), 1);
+        this.#cluster.clock.schedule(REJOIN_MS, () => this.#addMember());
       });
   }
 }

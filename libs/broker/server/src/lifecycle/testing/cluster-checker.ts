@@ -1,9 +1,10 @@
 /**
- * Observes the running nodes. It checks each metadata image that they commit, and passes each step of a replica to the
- * checker of its partition. Broken invariants are collected, because a node would catch an exception.
+ * Observes the running nodes. It checks each change of a partition in the metadata, and passes each step of a replica to
+ * the checker of its partition. Broken invariants are collected, because a node would catch an exception.
  */
 import assert from 'node:assert/strict';
 import {
+  ELR_FEATURE,
   emptyImage,
   isActive,
   isReplicaOffline,
@@ -13,9 +14,12 @@ import {
 } from '@seatlog/metadata-quorum';
 import type { RunningNode } from '../../node-options.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
-import { type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
+import type { MemoryCluster } from '../../testing/memory-cluster.ts';
+import { describe, type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
 import type { Profile } from './profile.ts';
+import { QuorumChecker } from './quorum-checker.ts';
+
+type Durability = Pick<Profile, 'syncs' | 'allowsUncleanElections'>;
 
 export class ClusterChecker implements ObservedBrokers {
   readonly errors: unknown[] = [];
@@ -23,24 +27,22 @@ export class ClusterChecker implements ObservedBrokers {
   readonly startingNodes = new Set<number>();
   /** Brokers whose disks may have lost records. */
   readonly lossyBrokers = new Set<number>();
+  readonly quorum: QuorumChecker;
   checks = 0;
   /** The latest image that any node has committed. */
   image: MetadataImage = emptyImage;
-  readonly #cluster: TransactionCluster;
-  readonly #profile: Profile;
+  readonly #cluster: MemoryCluster;
+  readonly #profile: Durability;
   readonly #trace: (line: string) => void;
   readonly #observed = new Map<number, RunningNode>();
-  /** By epoch of the quorum. */
-  readonly #controllers = new Map<number, number>();
-  /** The brokers and partitions of the image at each offset, as JSON. */
-  readonly #images = new Map<number, string>();
   /** No record from this offset on can be on the disk of the replica. */
   readonly #syncedOffsets = new WeakMap<ReadablePartition, number>();
 
-  constructor(cluster: TransactionCluster, profile: Profile, trace: (line: string) => void) {
+  constructor(cluster: MemoryCluster, profile: Durability, trace: (line: string) => void) {
     this.#profile = profile;
     this.#cluster = cluster;
     this.#trace = trace;
+    this.quorum = new QuorumChecker(cluster);
   }
 
   get isAnyStarting(): boolean {
@@ -72,11 +74,13 @@ export class ClusterChecker implements ObservedBrokers {
       this.partitions.get(`${replica.topic}-${replica.index}`)?.check(id, replica);
     };
     const checkNode = (): void => {
-      this.#checkImage(id, quorum.image);
+      this.quorum.check(quorum);
+      this.#checkImage(quorum.image);
       for (const replica of replicas?.partitions() ?? []) checkReplica(replica);
     };
     quorum.subscribe(() => whileObserved(checkNode));
-    quorum.onLeaderChange((leader) => whileObserved(() => this.#checkController(leader.id, leader.epoch)));
+    quorum.onLeaderChange(() => whileObserved(() => this.quorum.check(quorum)));
+    quorum.onTerm({ termBegan: () => whileObserved(() => this.quorum.check(quorum)), termEnded: () => {} });
     replicas?.observe({ onEffects: (replica) => whileObserved(() => checkReplica(replica)), onRefused: () => {} });
     whileObserved(checkNode);
   }
@@ -119,17 +123,7 @@ export class ClusterChecker implements ObservedBrokers {
     assert(logEndOffset <= synced, `records count only after their sync: ${topic}-${index} on broker ${id}`);
   }
 
-  #checkController(id: number, epoch: number): void {
-    if (id !== NO_LEADER) assert(this.#controllers.getOrInsert(epoch, id) === id, `one controller per epoch: ${epoch}`);
-  }
-
-  #checkImage(id: number, image: MetadataImage): void {
-    const contents = JSON.stringify([
-      [...image.brokers.values()].map(({ epoch, fenced }) => `${epoch} ${fenced}`).sort(),
-      [...image.topics.keys()].sort().map((name) => image.topics.get(name)?.partitions.map(describe)),
-    ]);
-    const known = this.#images.getOrInsert(image.lastOffset, contents);
-    assert(known === contents, `committed metadata never changes: node ${id} has ${contents} instead of ${known}`);
+  #checkImage(image: MetadataImage): void {
     if (image.lastOffset <= this.image.lastOffset) return;
     this.image = image;
     for (const { name, partitions } of image.topics.values()) {
@@ -141,10 +135,18 @@ export class ClusterChecker implements ObservedBrokers {
         const previous = checker.image;
         checker.image = partition;
         if (describe(partition) !== describe(previous)) this.#checkChange(checker, previous);
-        const areMembersActive = partition.isr.every((member) => isActive(image.brokers.get(member)));
+        const { leader, isr } = partition;
+        // Without ELR, the last member stays in the ISR.
+        const members = this.#hasElr || leader !== NO_LEADER || isr.length > 1 ? isr : [];
+        const areMembersActive = members.every((member) => isActive(image.brokers.get(member)));
         assert(areMembersActive, `ISR members are active: ${checker.name} ${describe(partition)}`);
+        checker.checkMaximalIsr();
       }
     }
+  }
+
+  get #hasElr(): boolean {
+    return (this.image.features.get(ELR_FEATURE) ?? 0) > 0;
   }
 
   #checkChange(checker: PartitionChecker, previous: PartitionImage): void {
@@ -153,7 +155,10 @@ export class ClusterChecker implements ObservedBrokers {
     const expect = (holds: boolean, invariant: string): void =>
       assert(holds, `${invariant}: ${name} from ${describe(previous)} to ${describe(next)}`);
     this.#trace(`LEADS ${name} ${describe(next)}`);
+    checker.onChange(previous);
     expect(leader === NO_LEADER || isr.includes(leader), 'the leader is in the ISR');
+    expect(this.#hasElr || (isr.length > 0 && elr.length === 0), 'without ELR, the last member stays in the ISR');
+    expect(leader === previous.leader || !isReplicaOffline(next, leader), 'a new leader is online');
     expect(
       isr.every((id) => replicas.includes(id) && !elr.includes(id)),
       'ISR members are replicas outside the ELR',
@@ -179,20 +184,7 @@ export class ClusterChecker implements ObservedBrokers {
       'an election from outside the ISR and the ELR is marked as unclean',
     );
     const isLossy = isDirect ? this.lossyBrokers.has(leader) : this.lossyBrokers.size > 0;
-    if ((isUnclean || !isDirect) && (isLossy || this.#profile.allowsUncleanElections))
-      checker.mayHaveLostRecords = true;
+    const isUnproven = isUnclean || !isDirect || (!this.#hasElr && isr.length === 1 && isLossy);
+    if (isUnproven && (isLossy || this.#profile.allowsUncleanElections)) checker.mayHaveLostRecords = true;
   }
-}
-
-export function describe({
-  leader,
-  leaderEpoch,
-  partitionEpoch,
-  replicas,
-  isr,
-  elr,
-  lastKnownElr,
-}: PartitionImage): string {
-  const sets = `replicas ${replicas.join()} isr ${isr.join()} elr ${elr.join()} last ${lastKnownElr.join()}`;
-  return `epoch ${leaderEpoch}.${partitionEpoch} leader ${leader} ${sets}`;
 }

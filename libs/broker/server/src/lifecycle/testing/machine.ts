@@ -3,8 +3,7 @@
  * some time after it has ended. The node may end by itself only on a disk that has had a fault.
  */
 import type { MemoryFileSystem, SeededRandom } from '@seatlog/runtime/testing';
-import type { MemoryNode } from '../../testing/memory-cluster.ts';
-import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import type { MemoryCluster, MemoryNode } from '../../testing/memory-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 
 const TICK_MS = 5;
@@ -17,18 +16,22 @@ export class Machine {
   state: 'up' | 'stopping' | 'down' | 'starting' = 'up';
   /** The disk takes this many times as long as usual. */
   slowness = 1;
+  /** Whether syncs wait, so that a power cut finds many unsynced writes. */
+  stallsSyncs = false;
   fault: MemoryFileSystem['fault'] = () => undefined;
   hasHadDiskFault = false;
   /** A log whose write or sync has failed stays offline until the node restarts. */
   needsRestart = false;
-  readonly #cluster: TransactionCluster;
+  /** Aborted when the process ends. */
+  #process = new AbortController();
+  readonly #cluster: MemoryCluster;
   readonly #checker: ClusterChecker;
   readonly #random: SeededRandom;
   readonly #trace: (line: string) => void;
 
   constructor(
     node: MemoryNode,
-    cluster: TransactionCluster,
+    cluster: MemoryCluster,
     checker: ClusterChecker,
     random: SeededRandom,
     trace: (line: string) => void,
@@ -56,33 +59,51 @@ export class Machine {
     return this.state === 'up' && !this.isPaused && !this.needsRestart;
   }
 
-  /** Ends the process, and starts another after `downMs`. */
+  /** Ends the process, also while it starts or stops, and starts another after `downMs`. */
   kill(type: 'process' | 'power', downMs: number): void {
-    const { id } = this.node;
+    const { id, files } = this.node;
     this.#trace(`loses its ${type}`);
     this.#checker.forget(id);
     this.#cluster.kill(id, type);
+    // The promises of a start or a stop continue once more, and must not reach the disk.
+    files.powerOffAfter(-1);
+    this.#process.abort();
     this.state = 'down';
-    this.#cluster.clock.schedule(downMs, () => void this.#start());
+    this.stallsSyncs = false;
+    this.#cluster.clock.schedule(Math.max(downMs, 2 * TICK_MS), () => void this.#start());
+  }
+
+  /** Kills the process. The next one finds an empty disk. */
+  wipe(downMs: number): void {
+    const { id, files } = this.node;
+    this.#checker.lossyBrokers.add(id);
+    this.#trace('loses its disk');
+    this.kill('process', downMs);
+    this.#cluster.wipe(id);
+    files.powerOffAfter(-1);
   }
 
   async stop(downMs: number): Promise<void> {
-    const { running } = this.node;
+    const { signal } = this.#process;
     this.state = 'stopping';
-    await running?.stop().catch((error: unknown) => this.#onFailure(error));
-    if (this.node.running !== running) return;
+    await this.node.running?.stop().catch((error: unknown) => signal.aborted || this.#onFailure(error));
+    if (signal.aborted) return;
     this.node.running = null;
     this.kill('process', downMs);
   }
 
   async #start(): Promise<void> {
-    const { id } = this.node;
+    const { id, files } = this.node;
+    this.#process = new AbortController();
+    const { signal } = this.#process;
+    files.crash({ type: 'process' });
     this.state = 'starting';
     this.needsRestart = false;
     this.#checker.startingNodes.add(id);
     try {
-      await this.#cluster.begin(id);
+      await this.#cluster.begin(id, signal);
     } catch (error) {
+      if (signal.aborted) return;
       this.#onFailure(error);
       return this.kill('process', RETRY_MS);
     }
@@ -100,8 +121,9 @@ export class Machine {
   #tick(): void {
     const { files, fatal } = this.node;
     this.#cluster.clock.schedule(TICK_MS, () => this.#tick());
-    if (this.isPaused && this.state === 'up') return;
+    if (this.state === 'down' || (this.isPaused && this.state === 'up')) return;
     for (const operation of files.heldCompletions) {
+      if (this.stallsSyncs && operation.name === 'sync') continue;
       const ticks = this.slowness * (operation.name === 'sync' ? SYNC_TICKS : 1);
       if (this.#random.oneIn(ticks)) files.deliver(files.heldCompletions.indexOf(operation));
     }

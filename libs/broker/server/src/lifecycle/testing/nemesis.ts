@@ -2,15 +2,20 @@
 import { apis } from '@seatlog/kafka-protocol';
 import { NO_LEADER, ResourceType } from '@seatlog/metadata-quorum';
 import type { SeededRandom } from '@seatlog/runtime/testing';
-import { BROKERS, type TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import type { MemoryCluster } from '../../testing/memory-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
+import { Corruption } from './corruption.ts';
+import type { FaultyClocks } from './faulty-clocks.ts';
 import { Machine } from './machine.ts';
 import { type Fault, PARTITIONS, pick, type Profile, TOPIC, TRIMMED_PARTITION } from './profile.ts';
 
 const TIMEOUT_MS = 1000;
+const MAX_STALL_MS = 1000;
 
 export class Nemesis {
-  readonly #cluster: TransactionCluster;
+  readonly corruption: Corruption;
+  readonly #clocks: FaultyClocks;
+  readonly #cluster: MemoryCluster;
   readonly #checker: ClusterChecker;
   readonly #profile: Profile;
   readonly #random: SeededRandom;
@@ -20,14 +25,17 @@ export class Nemesis {
   #pending = 0;
 
   constructor(
-    cluster: TransactionCluster,
+    cluster: MemoryCluster,
     checker: ClusterChecker,
+    clocks: FaultyClocks,
     profile: Profile,
     random: SeededRandom,
     trace: (line: string) => void,
   ) {
     this.#cluster = cluster;
     this.#checker = checker;
+    this.#clocks = clocks;
+    this.corruption = new Corruption(checker, random);
     this.#profile = profile;
     this.#random = random;
     this.#trace = trace;
@@ -41,9 +49,7 @@ export class Nemesis {
   inject(): void {
     const random = this.#random;
     const fault = pick(random, this.#profile.faults);
-    const leader = this.#checker.partitions.get(`${TOPIC}-${pick(random, PARTITIONS)}`)?.image.leader;
-    const leading = this.#machines.find(({ node }) => node.id === leader);
-    const victim = leading !== undefined && random.oneIn(2) ? leading : pick(random, this.#machines);
+    const victim = this.#chooseVictim();
     const durationMs = random.below(random.oneIn(4) ? 200 : this.#profile.maxFaultMs);
     this.#trace(`FAULT ${fault} at ${victim.node.id} for ${durationMs} ms`);
     this.#actions(victim, durationMs)[fault]();
@@ -62,16 +68,40 @@ export class Nemesis {
     }
   }
 
+  /** Prefers the nodes whose failure changes most: leaders, the controller, and those that start or stop. */
+  #chooseVictim(): Machine {
+    const leaders = [...this.#checker.partitions.values()].map(({ image }) => image.leader);
+    const preferred = this.#machines.filter(
+      ({ node, state }) =>
+        leaders.includes(node.id) ||
+        (node.running?.quorum.term ?? null) !== null ||
+        state === 'starting' ||
+        state === 'stopping',
+    );
+    return pick(this.#random, preferred.length > 0 && this.#random.oneIn(2) ? preferred : this.#machines);
+  }
+
   #actions(victim: Machine, durationMs: number): Record<Fault, () => void> {
     const cluster = this.#cluster;
     const { id, files } = victim.node;
     const others = this.#machines.filter((machine) => machine !== victim).map(({ node }) => node.id);
-    const broker = BROKERS.includes(id) ? id : pick(this.#random, BROKERS);
+    const { brokers, voters } = this.#profile;
+    const broker = brokers.includes(id) ? id : pick(this.#random, brokers);
     return {
       kill: () => this.#kill(victim, 'process', durationMs),
-      'power-cut': () => this.#kill(victim, 'power', durationMs),
+      'power-cut': () => {
+        victim.stallsSyncs = true;
+        this.#repairAfter(this.#random.oneIn(2) ? 0 : this.#random.below(MAX_STALL_MS), () => {
+          victim.stallsSyncs = false;
+          this.#kill(victim, 'power', durationMs);
+        });
+      },
       'power-cut-all': () => {
         for (const machine of this.#machines) this.#kill(machine, 'power', this.#random.below(durationMs));
+      },
+      wipe: () => {
+        // With an empty disk, a voter would forget its votes.
+        if (!voters.includes(id) && victim.state !== 'down') victim.wipe(durationMs);
       },
       stop: () => {
         if (victim.isHealthy) void victim.stop(durationMs);
@@ -94,6 +124,8 @@ export class Nemesis {
         this.#repairAfter(durationMs, () => (files.capacityBytes = Infinity));
       },
       'disk-error': () => this.#failDisk(victim, durationMs),
+      corrupt: () => this.corruption.inject(victim),
+      'clock-jump': () => this.#clocks.jump(id),
       reassign: () => this.#reassign(broker),
       'elect-preferred': () =>
         this.#request(
@@ -105,7 +137,7 @@ export class Nemesis {
   }
 
   #kill(machine: Machine, type: 'process' | 'power', downMs: number): void {
-    if (machine.state !== 'up') return;
+    if (machine.state === 'down') return;
     if (type === 'power' && !this.#profile.syncs) this.#checker.lossyBrokers.add(machine.node.id);
     machine.kill(type, downMs);
   }
@@ -134,7 +166,7 @@ export class Nemesis {
   }
 
   #reassign(broker: number): void {
-    const replicas = this.#random.shuffled(BROKERS).slice(this.#random.below(2));
+    const replicas = this.#random.shuffled(this.#profile.brokers).slice(0, 2 + this.#random.below(2));
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex: pick(this.#random, PARTITIONS), replicas }] }];
     this.#request(this.#cluster.send(broker, apis.alterPartitionReassignments, 0, { topics, timeoutMs: TIMEOUT_MS }));
   }
@@ -150,8 +182,7 @@ export class Nemesis {
     const checker = this.#checker.partitions.get(`${TOPIC}-${TRIMMED_PARTITION}`);
     const leader = checker && this.#checker.replica(checker.image.leader, TOPIC, TRIMMED_PARTITION);
     if (checker === undefined || leader === undefined) return;
-    checker.mayHaveDuplicates = true;
-    const offset = Math.max(0, leader.highWatermark - this.#random.below(10));
+    const offset = Math.max(0, leader.highWatermark - this.#random.below(this.#random.oneIn(2) ? 2 : 10));
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex: TRIMMED_PARTITION, offset }] }];
     this.#request(this.#cluster.send(checker.image.leader, apis.deleteRecords, 2, { topics, timeoutMs: TIMEOUT_MS }));
   }

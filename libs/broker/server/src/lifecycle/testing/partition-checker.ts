@@ -4,26 +4,21 @@
  * - Each epoch has one leader, which has everything that was committed before.
  * - A leader commits only what all ISR members have, and nothing while the ISR is below its minimum.
  * - The high watermark of a leader never falls, and no replica has another record below its high watermark.
- * - A record of an idempotent producer is committed once.
+ * - A record of an idempotent producer is committed once, and each log knows the last one of each producer.
+ * - A restart keeps the committed records, and compaction the last one of each key.
  *
- * After an election that may lose records, only the leaders' epochs and the final equality of the replicas are checked.
+ * After an election that may lose records, the history is void. The logs are then only compared with each other.
  */
 import assert from 'node:assert/strict';
-import { batchesIn, batchPartitionLeaderEpoch, batchProducerId, decodeRecords } from '@seatlog/kafka-protocol';
 import type { PartitionImage } from '@seatlog/metadata-quorum';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-
-interface StoredRecord {
-  /** One character for each byte. */
-  readonly value: string;
-  readonly epoch: number;
-  readonly isIdempotent: boolean;
-}
+import { recordsOf, type StoredRecord } from './stored-records.ts';
 
 /** What a replica had at its last check. `leaderEpoch` is -1 for a follower. */
 interface Progress {
   readonly leaderEpoch: number;
   readonly highWatermark: number;
+  readonly sizeBytes: number;
 }
 
 export interface ObservedBrokers {
@@ -31,6 +26,7 @@ export interface ObservedBrokers {
   replica(broker: number, topic: string, index: number): ReadablePartition | undefined;
   /** A broker is observed only after its start, and may have committed records by then. */
   readonly isAnyStarting: boolean;
+  readonly lossyBrokers: ReadonlySet<number>;
 }
 
 export class PartitionChecker {
@@ -41,6 +37,8 @@ export class PartitionChecker {
   mayHaveLostRecords = false;
   /** Deleted records take the sequence numbers with them by which a broker recognizes a retry. */
   mayHaveDuplicates = false;
+  /** A disk has a damaged batch below this offset. The checks do not read it, because the broker must find it itself. */
+  damagedEnd = 0;
   /** The committed records by offset. */
   readonly history = new Map<number, StoredRecord>();
   readonly #brokers: ObservedBrokers;
@@ -48,7 +46,11 @@ export class PartitionChecker {
   /** By leader epoch: the last offset that was committed in it. */
   readonly #lastCommits = new Map<number, number>();
   readonly #leaders = new Map<number, number>();
-  readonly #progress = new WeakMap<ReadablePartition, Progress>();
+  readonly #progress = new Map<number, Progress & { readonly replica: ReadablePartition }>();
+  /** By key: the offset of its last committed record. */
+  readonly #latestOffsets = new Map<string, number>();
+  /** By epoch and offset of a record: the epoch of the record before it. */
+  readonly #previousEpochs = new Map<string, number>();
 
   constructor(topic: string, image: PartitionImage, brokers: ObservedBrokers) {
     this.topic = topic;
@@ -58,23 +60,53 @@ export class PartitionChecker {
   }
 
   check(broker: number, replica: ReadablePartition): void {
-    const { isLeader, highWatermark } = replica;
+    const { isLeader, highWatermark, log } = replica;
     // A replica gets new metadata before the checker does, which then checks it again.
     if (replica.partitionEpoch > this.image.partitionEpoch) return;
+    if (isLeader) this.checkMaximalIsr();
+    if (log.logStartOffset > 0) this.mayHaveDuplicates = true;
     const leaderEpoch = isLeader ? replica.leaderEpoch : -1;
-    const before = this.#progress.get(replica) ?? { leaderEpoch: -1, highWatermark: 0 };
-    if (before.leaderEpoch === leaderEpoch && before.highWatermark === highWatermark) return;
-    this.#progress.set(replica, { leaderEpoch, highWatermark });
+    const last = this.#progress.get(broker);
+    const before = last?.replica === replica ? last : { leaderEpoch: -1, highWatermark: 0, sizeBytes: Infinity };
+    this.#progress.set(broker, { replica, leaderEpoch, highWatermark, sizeBytes: log.sizeBytes });
     const where = `${this.name} on broker ${broker} in epoch ${replica.leaderEpoch}`;
-    if (isLeader) assert(this.#leaders.getOrInsert(leaderEpoch, broker) === broker, `one leader per epoch: ${where}`);
-    if (this.mayHaveLostRecords) return;
-    if (isLeader && before.leaderEpoch !== leaderEpoch) this.#checkElection(replica, where);
-    else if (isLeader) this.#checkCommit(replica, before, where);
-    for (const [offset, record] of recordsOf(replica, before.highWatermark, highWatermark)) {
-      if (!this.history.has(offset)) this.#commit(replica, offset, record, where);
-      assert(this.#isCommitted(offset, record), `committed records never change: offset ${offset} of ${where}`);
+    if (before.leaderEpoch !== leaderEpoch || before.highWatermark !== highWatermark)
+      this.#checkProgress(broker, replica, before, where);
+    // The log has been recovered, truncated or compacted.
+    if (log.sizeBytes < before.sizeBytes) this.#verifyLog(replica, where);
+    if (last === undefined || last === before || this.#brokers.lossyBrokers.has(broker)) return;
+    if (this.mayHaveLostRecords || this.mayHaveDuplicates) return;
+    assert(this.#holds(replica, last.highWatermark - 1), `a restart keeps the committed records: ${where}`);
+  }
+
+  onChange(previous: PartitionImage): void {
+    const isDirect = this.image.partitionEpoch === previous.partitionEpoch + 1;
+    // A broker deletes the log of a partition that has moved.
+    for (const id of this.#progress.keys()) {
+      if (!this.image.replicas.includes(id) || (!isDirect && this.#replica(id) === undefined))
+        this.#progress.delete(id);
     }
-    if (leaderEpoch === this.image.leaderEpoch) this.#checkIsr(highWatermark - 1, where);
+  }
+
+  /** R7: the leader waits for all ISR members that the controller knows, also if it has not heard of them yet. */
+  checkMaximalIsr(): void {
+    const { leader, leaderEpoch, partitionEpoch, isr } = this.image;
+    const leading = this.#replica(leader);
+    if (leading?.isLeader !== true || leading.leaderEpoch !== leaderEpoch || leading.partitionEpoch > partitionEpoch)
+      return;
+    const { maximalIsr } = leading.describeReplication();
+    if (isr.every((id) => maximalIsr.includes(id))) return;
+    assert.fail(`the maximal ISR contains the ISR of the controller: ${this.name} has ${maximalIsr.join()}`);
+  }
+
+  /** Whether compaction may remove the committed record. */
+  isObsolete(offset: number): boolean {
+    return offset < (this.#latestOffsets.get(this.history.get(offset)?.key ?? '') ?? -1);
+  }
+
+  /** The offset from which all running replicas have the records. */
+  get startOffset(): number {
+    return Math.max(...this.image.replicas.map((id) => this.#replica(id)?.logStartOffset ?? 0));
   }
 
   /** Whether all replicas are in sync, and know that all their records are committed. */
@@ -87,16 +119,68 @@ export class PartitionChecker {
     return replicas.every((id) => this.#replica(id)?.highWatermark === end && this.#replica(id)?.logEndOffset === end);
   }
 
-  /** Returns the offset from which all replicas have the records. The partition must have converged. */
-  verifyReplicas(): number {
+  /** The partition must have converged. */
+  verifyReplicas(): void {
     const replicas = this.image.replicas.flatMap((id) => this.#replica(id) ?? []);
-    const start = Math.max(...replicas.map(({ logStartOffset }) => logStartOffset));
-    const [first, ...others] = replicas.map((replica) => recordsOf(replica, start, replica.logEndOffset));
-    for (const other of others) assert.deepEqual(other, first, `the replicas are equal: ${this.name}`);
-    if (this.mayHaveLostRecords) return start;
-    const committed = new Map(this.history.entries().filter(([offset]) => offset >= start));
-    assert.deepEqual(first, committed, `the replicas have all committed records: ${this.name}`);
-    return start;
+    for (const replica of replicas) this.#verifyLog(replica, this.name);
+    const start = this.startOffset;
+    const logs = replicas.map((replica) => this.#read(replica, start, Infinity));
+    const isKept = ([offset]: [number, StoredRecord]): boolean => offset >= start && !this.isObsolete(offset);
+    const kept = (records: Map<number, StoredRecord>) => new Map(records.entries().filter(isKept));
+    if (!this.mayHaveLostRecords) {
+      for (const log of logs)
+        assert.deepEqual(kept(log), kept(this.history), `the replicas have all committed records: ${this.name}`);
+    } else if (!replicas.some(isCompacted)) {
+      for (const log of logs) assert.deepEqual(log, logs[0], `the replicas are equal: ${this.name}`);
+    }
+  }
+
+  #checkProgress(broker: number, replica: ReadablePartition, before: Progress, where: string): void {
+    const { isLeader, leaderEpoch, highWatermark } = replica;
+    if (isLeader) assert(this.#leaders.getOrInsert(leaderEpoch, broker) === broker, `one leader per epoch: ${where}`);
+    const records = this.#read(replica, before.highWatermark - 1, highWatermark);
+    if (this.mayHaveLostRecords) return;
+    if (isLeader && before.leaderEpoch !== leaderEpoch) this.#checkElection(replica, where);
+    else if (isLeader) this.#checkCommit(replica, before, where);
+    for (const [offset, record] of records) {
+      if (!this.history.has(offset)) this.#commit(replica, offset, record, where);
+      assert(this.#isCommitted(offset, record), `committed records never change: offset ${offset} of ${where}`);
+    }
+    if (isLeader && leaderEpoch === this.image.leaderEpoch) this.#checkIsr(highWatermark - 1, where);
+  }
+
+  #verifyLog(replica: ReadablePartition, where: string): void {
+    const { log } = replica;
+    const records = this.#read(replica, 0, Infinity);
+    for (let offset = Math.max(log.logStartOffset, this.damagedEnd); offset < log.logEndOffset; offset += 1) {
+      if (records.has(offset) || (isCompacted(replica) && (this.mayHaveLostRecords || this.isObsolete(offset))))
+        continue;
+      assert.fail(`a log lacks only obsolete records: offset ${offset} of ${where}`);
+    }
+    if (
+      isCompacted(replica) ||
+      this.mayHaveDuplicates ||
+      log.nextAppendOffset > log.logEndOffset ||
+      log.failure !== null
+    )
+      return;
+    const sequences = new Map(records.values().map(({ producerId, sequence }) => [producerId, sequence]));
+    sequences.delete(-1);
+    for (const [id, sequence] of sequences) {
+      const known = log.producers.find(({ producerId }) => producerId === id)?.lastSequence;
+      assert(known === sequence, `a log knows the last sequence number of each producer: ${id} in ${where}`);
+    }
+  }
+
+  #read(replica: ReadablePartition, start: number, end: number): Map<number, StoredRecord> {
+    const records = recordsOf(replica, Math.max(start, this.damagedEnd), end);
+    for (const [offset, { epoch }] of records) {
+      const previous = records.get(offset - 1)?.epoch;
+      if (previous === undefined || this.#previousEpochs.getOrInsert(`${epoch} ${offset}`, previous) === previous)
+        continue;
+      assert.fail(`logs that share a record share those before it: offset ${offset} of ${this.name}`);
+    }
+    return records;
   }
 
   #checkElection(leader: ReadablePartition, where: string): void {
@@ -115,7 +199,8 @@ export class PartitionChecker {
     assert(isLeader || this.#brokers.isAnyStarting, `only a leader commits: offset ${offset} of ${where}`);
     this.history.set(offset, record);
     this.#lastCommits.set(leaderEpoch, Math.max(offset, this.#lastCommits.get(leaderEpoch) ?? 0));
-    if (!record.isIdempotent || this.mayHaveDuplicates) return;
+    if (record.key !== '') this.#latestOffsets.set(record.key, offset);
+    if (record.producerId < 0 || this.mayHaveDuplicates) return;
     assert(!this.#idempotentValues.has(record.value), `a retry is written once: ${record.value} of ${where}`);
     this.#idempotentValues.add(record.value);
   }
@@ -131,12 +216,14 @@ export class PartitionChecker {
   /** Logs that share a record also share all records before it. */
   #holds(replica: ReadablePartition, offset: number): boolean {
     if (offset < replica.logStartOffset || !this.history.has(offset)) return true;
-    return this.#isCommitted(offset, recordsOf(replica, offset, offset + 1).get(offset));
+    const record = this.#read(replica, offset, offset + 1).get(offset);
+    if (record !== undefined) return this.#isCommitted(offset, record);
+    return offset < replica.logEndOffset && (offset < this.damagedEnd || this.isObsolete(offset));
   }
 
-  #isCommitted(offset: number, record: StoredRecord | undefined): boolean {
+  #isCommitted(offset: number, record: StoredRecord): boolean {
     const committed = this.history.get(offset);
-    return committed?.value === record?.value && committed?.epoch === record?.epoch;
+    return committed?.value === record.value && committed.epoch === record.epoch;
   }
 
   #replica(broker: number): ReadablePartition | undefined {
@@ -144,28 +231,24 @@ export class PartitionChecker {
   }
 }
 
+function isCompacted({ log }: ReadablePartition): boolean {
+  return log.config.cleanupPolicy !== 'delete';
+}
+
 /** Does not ask the replica, whose own answer is under test. */
 export function isBelowMinIsr({ isr, replicas, config }: ReadablePartition): boolean {
   return isr.length < Math.min(config['min.insync.replicas'], replicas.length);
 }
 
-/** Returns the records that the replica has from `start` to `end`, which is exclusive, by offset. */
-function recordsOf(replica: ReadablePartition, start: number, end: number): Map<number, StoredRecord> {
-  const records = new Map<number, StoredRecord>();
-  const upperBound = Math.min(end, replica.logEndOffset);
-  const first = Math.max(start, replica.logStartOffset);
-  for (let from = first; from < upperBound;) {
-    const read = replica.read(from, { maxBytes: upperBound - from > 1 ? 10_000 : 1, bound: 'log-end' });
-    for (const batch of batchesIn(Buffer.concat(read.records))) {
-      const fields = { epoch: batchPartitionLeaderEpoch(batch), isIdempotent: batchProducerId(batch) >= 0 };
-      for (const { offset, value } of decodeRecords(batch)) {
-        if (offset >= first && offset < upperBound)
-          records.set(offset, { ...fields, value: Buffer.from(value ?? []).toString('latin1') });
-      }
-    }
-    read.release();
-    assert(read.nextOffset > from, `a log can be read to its end: offset ${from} of ${replica.topic}-${replica.index}`);
-    from = read.nextOffset;
-  }
-  return records;
+export function describe({
+  leader,
+  leaderEpoch,
+  partitionEpoch,
+  replicas,
+  isr,
+  elr,
+  lastKnownElr,
+}: PartitionImage): string {
+  const sets = `replicas ${replicas.join()} isr ${isr.join()} elr ${elr.join()} last ${lastKnownElr.join()}`;
+  return `epoch ${leaderEpoch}.${partitionEpoch} leader ${leader} ${sets}`;
 }

@@ -7,31 +7,46 @@
  */
 import assert from 'node:assert/strict';
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
-import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
+import { ELR_FEATURE, GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
 import { SeededRandom } from '@seatlog/runtime/testing';
+import type { BrokerPorts } from '../../broker-ports.ts';
 import type { InterceptedRequest } from '../../requests/request-interceptor.ts';
 import { newTopic } from '../../testing/requests.ts';
-import { type SeedOptions, type SeedResult, SeedRun } from '../../transactions/testing/seed-run.ts';
-import { BROKERS, TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
+import { COMPACTED, type SeedOptions, type SeedResult, SeedRun } from '../../transactions/testing/seed-run.ts';
+import { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import { Clients } from './clients.ts';
-import { ClusterChecker, describe } from './cluster-checker.ts';
+import { ClusterChecker } from './cluster-checker.ts';
+import { FaultyClocks } from './faulty-clocks.ts';
 import { Nemesis } from './nemesis.ts';
-import { drawProfile, PARTITIONS, type Profile, TOPIC } from './profile.ts';
+import { describe } from './partition-checker.ts';
+import { PeerNetwork } from './peer-network.ts';
+import { Probes } from './probes.ts';
+import { drawProfile, PARTITIONS, pick, type Profile, TOPIC } from './profile.ts';
 import { withChecks } from './request-checks.ts';
 
 const FAULTS_PER_SEED = 20;
 const LAST_WRITE_ATTEMPTS = 5;
+const SAFE_DOWNGRADE = 2;
 const DEFECT = /"name":"(TypeError|RangeError|ReferenceError|AssertionError)"|LOG_INVARIANT_BROKEN/;
 
 export async function simulate(options: SeedOptions): Promise<SeedResult> {
   const random = new SeededRandom(options.seed);
   const profile = drawProfile(random);
-  await using cluster = await startCluster(options.seed, profile, random);
+  const network = new PeerNetwork(profile.network, random);
+  const clocks = new FaultyClocks(random);
+  await using cluster = await startCluster(options.seed, profile, (id, ports) => ({
+    ...ports,
+    ...(profile.faults.includes('clock-jump') && clocks.portsOf(id, ports)),
+    network: network.networkOf(id, ports),
+  }));
+  await createTopics(cluster, profile, random);
   const run = new SeedRun(options, cluster, random);
   run.trace(JSON.stringify(profile));
   const checker = new ClusterChecker(cluster, profile, run.trace);
-  const nemesis = new Nemesis(cluster, checker, profile, random, run.trace);
-  const clients = new Clients(cluster, checker, random, run.trace);
+  const nemesis = new Nemesis(cluster, checker, clocks, profile, random, run.trace);
+  const clients = new Clients(cluster, checker, profile, random, run.trace);
+  const probes = new Probes(cluster, checker, random);
+  checker.quorum.observe(network, (check) => checker.attempt(check));
   const onRejection = (error: unknown): void => void checker.errors.push(error);
   process.on('unhandledRejection', onRejection);
   using cleanup = new DisposableStack();
@@ -40,41 +55,56 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
     using _ = watchLogs(cluster, checker, options);
     const disturb = cluster.intercept;
     cluster.intercept = (id, request) => disturb(id, withChecks(checker, id, request));
+    network.isFaulty = true;
     for (let count = 0; count < FAULTS_PER_SEED && checker.errors.length === 0; count += 1) {
       await cluster.advance(random.below(profile.maxFaultIntervalMs));
       nemesis.inject();
+      probes.send(pick(random, profile.brokers));
+      if (random.oneIn(8)) clients.replaceMember();
     }
     if (checker.errors.length > 0) return;
     requestFaults.isActive = false;
+    network.isFaulty = false;
     clients.isWriting = false;
     await converge(cluster, checker, nemesis, clients);
   });
   return { ...result, events: checker.checks, acknowledged: clients.acknowledged };
 }
 
-async function startCluster(seed: number, profile: Profile, random: SeededRandom): Promise<TransactionCluster> {
-  const { voters, settings, replicationFactor, minInsyncReplicas, disturbsRequests } = profile;
+async function startCluster(
+  seed: number,
+  { voters, brokers, settings, disturbsRequests, hasElr }: Profile,
+  wrapPorts: (id: number, ports: BrokerPorts) => BrokerPorts,
+): Promise<TransactionCluster> {
   const interceptor = (id: number, request: InterceptedRequest): void => cluster.intercept(id, request);
-  const cluster: TransactionCluster = new TransactionCluster({
-    seed,
-    voters,
-    brokers: BROKERS,
-    settings,
-    ...(disturbsRequests && { interceptor }),
-  });
+  const options = { seed, voters, brokers, settings, wrapPorts, ...(disturbsRequests && { interceptor }) };
+  const cluster: TransactionCluster = new TransactionCluster(options);
   await cluster.startAll();
-  const replicas = (): number[] => random.shuffled(BROKERS).slice(0, replicationFactor);
-  const configs = { 'min.insync.replicas': String(minInsyncReplicas) };
+  if (hasElr) return cluster;
+  const featureUpdates = [{ feature: ELR_FEATURE, maxVersionLevel: 0, upgradeType: SAFE_DOWNGRADE }];
+  const { errorCode } = await cluster.request(1, apis.updateFeatures, 2, { featureUpdates, timeoutMs: 20_000 });
+  assert(errorCode === ErrorCode.NONE, 'ELR can be disabled');
+  return cluster;
+}
+
+async function createTopics(cluster: TransactionCluster, profile: Profile, random: SeededRandom): Promise<void> {
+  const { brokers, replicationFactor, oldRecords } = profile;
+  const replicas = (): number[] => random.shuffled(brokers).slice(0, replicationFactor);
+  const configs = {
+    'min.insync.replicas': pick(random, ['1', '2', '2']),
+    'segment.bytes': oldRecords === 'kept' ? pick(random, ['1000', '1000000']) : pick(random, ['400', '1000']),
+    ...(oldRecords === 'compacted' && COMPACTED),
+  };
+  const retention = oldRecords === 'expired' && { 'retention.bytes': String(random.below(1500)) };
   const topics = [
-    newTopic(TOPIC, PARTITIONS.map(replicas), { ...configs, 'segment.bytes': random.oneIn(2) ? '2000' : '1000000' }),
-    newTopic(GROUP_OFFSETS_TOPIC, [replicas()], configs),
+    newTopic(TOPIC, PARTITIONS.map(replicas), { ...configs, ...retention }),
+    newTopic(GROUP_OFFSETS_TOPIC, [replicas()], { ...configs, 'segment.bytes': '2000' }),
   ];
   const response = await cluster.request(1, apis.createTopics, 7, { topics, timeoutMs: 20_000 });
   assert(
     response.topics.every(({ errorCode }) => errorCode === ErrorCode.NONE),
     'topics can be created',
   );
-  return cluster;
 }
 
 /** At the end, reports the defects that nodes have only logged. A trace also gets the other lines. */
@@ -102,9 +132,12 @@ async function converge(
     cluster.until(() => checker.errors.length > 0 || holds(), `${invariant}: see the trace`);
   const hasConverged = (): boolean => nemesis.hasEnded && partitions.every((partition) => partition.hasConverged);
   await until('all nodes run again', () => nemesis.hasEnded);
+  nemesis.corruption.replaceOfflineDisk();
+  await until('all nodes run again', () => nemesis.hasEnded);
   nemesis.electWhereNoReplicaIsEligible();
   await until('all writes have ended', () => clients.writesInFlight === 0);
   await until('all replicas are in sync', hasConverged);
+  await until('corruption is repaired', () => hasConverged() && nemesis.corruption.verifyRepair());
   for (let attempt = 1; !(await cluster.wait(clients.writeToAll())); attempt += 1) {
     assert(
       attempt < LAST_WRITE_ATTEMPTS,
@@ -112,9 +145,10 @@ async function converge(
     );
   }
   await until('all replicas have the last writes', hasConverged);
-  const starts = new Map(partitions.map((partition) => [partition, partition.verifyReplicas()]));
+  if (checker.errors.length > 0) return;
+  for (const partition of partitions) partition.verifyReplicas();
   if (partitions.some(({ mayHaveLostRecords }) => mayHaveLostRecords)) return;
   await until('the group has read all records', () =>
-    starts.entries().every(([partition, start]) => partition.topic !== TOPIC || clients.hasGroupRead(partition, start)),
+    partitions.every((partition) => partition.topic !== TOPIC || clients.hasGroupRead(partition)),
   );
 }

@@ -1,9 +1,7 @@
 import { type AnyApi, apis, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
 import { GROUP_OFFSETS_TOPIC, TRANSACTION_STATE_TOPIC } from '@seatlog/metadata-quorum';
-import type { RunningBroker } from '../../broker.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
 import type { InterceptedRequest } from '../../requests/request-interceptor.ts';
-import type { BrokerServices } from '../../requests/services.ts';
 import { MemoryCluster } from '../../testing/memory-cluster.ts';
 import { newTopic } from '../../testing/requests.ts';
 
@@ -65,12 +63,6 @@ export class TransactionCluster extends MemoryCluster {
 
   intercept = (_nodeId: number, request: InterceptedRequest): void => request.handle(request.respond);
 
-  /** Returns undefined if the broker is not running. */
-  services(id: number): BrokerServices | undefined {
-    // Only the controller is not a broker.
-    return BROKERS.includes(id) ? (this.node(id).running as RunningBroker | null)?.services : undefined;
-  }
-
   /** Returns the leader according to the controller; -1 if there is none. */
   leaderOf(topic: string, partition = 0): number {
     return this.image.topics.get(topic)?.partitions[partition]?.leader ?? -1;
@@ -89,7 +81,7 @@ export class TransactionCluster extends MemoryCluster {
   }
 
   get replicas(): readonly ReadablePartition[] {
-    return BROKERS.flatMap((id) => [...(this.services(id)?.replicas.partitions() ?? [])]);
+    return this.nodes.flatMap(({ id }) => [...(this.services(id)?.replicas.partitions() ?? [])]);
   }
 
   /** Whether all replicas are in sync, and neither they nor the coordinator know of an unfinished transaction. */

@@ -1,0 +1,169 @@
+/**
+ * Requests that the real clients send seldom or never, such as those of a reader or a member that has missed a change.
+ * Their responses are compared with the state of the broker, unless that has changed meanwhile.
+ */
+import assert from 'node:assert/strict';
+import { type Api, apis, ErrorCode } from '@seatlog/kafka-protocol';
+import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
+import type { SeededRandom } from '@seatlog/runtime/testing';
+import type { ReadablePartition } from '../../replicas/readable-partition.ts';
+import type { MemoryCluster } from '../../testing/memory-cluster.ts';
+import { GROUP } from './clients.ts';
+import type { ClusterChecker } from './cluster-checker.ts';
+import { PARTITIONS, pick, TOPIC } from './profile.ts';
+
+const OWN_GROUP = 'probes';
+const [LATEST, EARLIEST] = [-1, -2];
+
+export class Probes {
+  readonly #cluster: MemoryCluster;
+  readonly #checker: ClusterChecker;
+  readonly #random: SeededRandom;
+  readonly #producerIds = new Set<number>();
+  /** The offsets of `OWN_GROUP`, which only grow. */
+  readonly #offsets = { sent: 0, acknowledged: -1 };
+  #isBusy = false;
+
+  constructor(cluster: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
+    this.#cluster = cluster;
+    this.#checker = checker;
+    this.#random = random;
+  }
+
+  /** Sends the probes one after another, unless the previous ones are still in flight. */
+  send(broker: number): void {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    this.#probeReplica(broker)
+      .then(() => this.#probeProducerId(broker))
+      .then(() => this.#probeCoordinator())
+      .catch((error: unknown) => this.#checker.errors.push(error))
+      .finally(() => (this.#isBusy = false));
+  }
+
+  async #probeReplica(broker: number): Promise<void> {
+    const partition = pick(this.#random, PARTITIONS);
+    const replica = this.#checker.replica(broker, TOPIC, partition);
+    if (replica === undefined || replica.log.failure !== null) return;
+    const before = stateOf(replica);
+    const { isLeader, logStartOffset, highWatermark, logEndOffset } = replica;
+    const currentLeaderEpoch = Math.max(0, replica.leaderEpoch + pick(this.#random, [-1, 0, 0, 1]));
+    const leaderEpoch = this.#random.below(replica.leaderEpoch + 1);
+    const timestamp = pick(this.#random, [LATEST, EARLIEST]);
+    const asked = { partition, partitionIndex: partition, currentLeaderEpoch, leaderEpoch, timestamp };
+    const topics = [
+      { topic: TOPIC, name: TOPIC, partitions: [{ ...asked, fetchOffset: highWatermark, partitionMaxBytes: 1 }] },
+    ];
+    const ended = (await this.#ask(broker, apis.offsetForLeaderEpoch, 4, { topics }))?.topics[0]?.partitions[0];
+    const listed = (await this.#ask(broker, apis.listOffsets, 7, { replicaId: -1, topics }))?.topics[0]?.partitions[0];
+    const fetched = (await this.#ask(broker, apis.fetch, 12, { maxWaitMs: 0, minBytes: 0, topics }))?.responses[0]
+      ?.partitions[0];
+    if (this.#checker.replica(broker, TOPIC, partition) !== replica || stateOf(replica) !== before) return;
+    const expect = (
+      result: { errorCode: number } | undefined,
+      actual: unknown,
+      expected: unknown,
+      what: string,
+    ): void => {
+      if (result?.errorCode !== ErrorCode.NONE) return;
+      const where = `${TOPIC}-${partition} on broker ${broker}`;
+      assert(
+        isLeader && currentLeaderEpoch === replica.leaderEpoch,
+        `only the leader of the epoch reports ${what}: ${where}`,
+      );
+      assert.deepEqual(actual, expected, `a leader reports ${what} correctly: ${where}`);
+    };
+    const epochs = replica.log.leaderEpochs;
+    const end = [
+      epochs.findLast(({ epoch }) => epoch <= leaderEpoch)?.epoch ?? leaderEpoch,
+      epochs.find(({ epoch }) => epoch > leaderEpoch)?.startOffset ?? logEndOffset,
+    ];
+    expect(ended, [ended?.leaderEpoch, ended?.endOffset], end, 'the end of an epoch');
+    expect(listed, listed?.offset, timestamp === LATEST ? highWatermark : logStartOffset, 'its first and last offset');
+    expect(
+      fetched,
+      [fetched?.logStartOffset, fetched?.highWatermark],
+      [logStartOffset, highWatermark],
+      'its offsets in a fetch',
+    );
+  }
+
+  async #probeProducerId(broker: number): Promise<void> {
+    const response = await this.#ask(broker, apis.initProducerId, 4, {
+      transactionalId: null,
+      transactionTimeoutMs: 0,
+    });
+    if (response?.errorCode !== ErrorCode.NONE) return;
+    assert(!this.#producerIds.has(response.producerId), `producer ids are unique: ${response.producerId}`);
+    this.#producerIds.add(response.producerId);
+  }
+
+  async #probeCoordinator(): Promise<void> {
+    const partition = this.#checker.partitions.get(`${GROUP_OFFSETS_TOPIC}-0`);
+    if (partition === undefined) return;
+    const { leader, leaderEpoch } = partition.image;
+    // A coordinator that has been replaced may not know that yet.
+    if (this.#checker.replica(leader, GROUP_OFFSETS_TOPIC, 0)?.leaderEpoch !== leaderEpoch) return;
+    const offsets = this.#offsets;
+    const topics = [{ name: TOPIC, partitionIndexes: [0] }];
+    const fetched = await this.#ask(leader, apis.offsetFetch, 7, { groupId: OWN_GROUP, topics });
+    const found = fetched?.topics[0]?.partitions[0];
+    if (found?.errorCode === ErrorCode.NONE && !partition.mayHaveLostRecords) {
+      const { committedOffset } = found;
+      assert(
+        committedOffset >= offsets.acknowledged && committedOffset <= offsets.sent,
+        `a group keeps its offsets: ${committedOffset} instead of ${offsets.acknowledged}`,
+      );
+    }
+    offsets.sent += 1;
+    if (await this.#commit(leader, OWN_GROUP, '', -1)) offsets.acknowledged = offsets.sent;
+    const group = (await this.#ask(leader, apis.describeGroups, 5, { groups: [GROUP] }))?.groups[0];
+    const member = group?.groupState === 'Stable' && this.#random.oneIn(2) ? group.members[0]?.memberId : undefined;
+    const isAccepted = await this.#commit(
+      leader,
+      GROUP,
+      member ?? 'former-member',
+      member === undefined ? 1 + this.#random.below(5) : 0,
+    );
+    assert(!isAccepted, 'only a member of the current generation commits offsets');
+  }
+
+  async #commit(
+    broker: number,
+    groupId: string,
+    memberId: string,
+    generationIdOrMemberEpoch: number,
+  ): Promise<boolean> {
+    const topics = [
+      { name: TOPIC, partitions: [{ partitionIndex: 0, committedOffset: this.#offsets.sent, committedMetadata: '' }] },
+    ];
+    const response = await this.#ask(broker, apis.offsetCommit, 9, {
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch,
+      topics,
+    });
+    return response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE;
+  }
+
+  /** Returns undefined if there is no response. */
+  #ask<Response, Request>(
+    broker: number,
+    api: Api<unknown, Response, Request, never>,
+    version: number,
+    body: NoInfer<Request>,
+  ): Promise<Response | undefined> {
+    return this.#cluster.send(broker, api, version, body).catch(() => undefined);
+  }
+}
+
+function stateOf({
+  isLeader,
+  leaderEpoch,
+  logStartOffset,
+  highWatermark,
+  logEndOffset,
+  log,
+}: ReadablePartition): string {
+  return [isLeader, leaderEpoch, logStartOffset, highWatermark, logEndOffset, log.failure].join();
+}
