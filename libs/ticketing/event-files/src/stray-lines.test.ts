@@ -52,6 +52,8 @@ describe('an unclear line', () => {
     'Count,,8,Premium,80',
     'Count,,12,Premium,120',
     'Capacity,,500,Premium,0',
+    'Count,-,28,Premium,560',
+    'Average,,5.5,Premium,10',
     'Stalls,Count,9,Premium,10',
     'Stalls,B,15,Premium,50',
     'Stalls,B,Razem,Premium,50',
@@ -75,6 +77,8 @@ describe('an unclear line', () => {
   it.each([
     'Box,,4,Premium,10\nBox,,5,Premium,10',
     'Box,,101,Premium,10',
+    'Box,-,4,Premium,10\nBox,-,5,Premium,10',
+    'Tables,,2.1,Premium,10\nTables,,2.2,Premium,10',
     'Left,,1,Premium,10\nRight,,2,Premium,10',
     'Box,,Left,Premium,10\nBox,,Right,Premium,10',
     'Box 1,,1,Premium,90\nBox 2,,1,Premium,90',

@@ -25,7 +25,7 @@ interface Tally {
 }
 
 interface Entry extends SeatLine {
-  /** Of `12`, `1,200` or `12 seats`. */
+  /** Of `12`, `1,200` or `12 seats`, and the whole part of an average such as `5.5`. */
   readonly number: number | null;
   /** The keys of its row, section, level and category, and of the whole list. */
   readonly groups: readonly [row: string, section: string, ...others: string[]];
@@ -51,7 +51,7 @@ export function findStrayLines(lines: readonly SeatLine[]): Map<number, Doubt> {
 function toEntries(lines: readonly SeatLine[]): Entry[] {
   const known = new Map<string, Entry['groups']>();
   return lines.map(({ seat, level }) => {
-    const [, digits] = /^\D*(\d{1,3}(?:[.,'’ ]\d{3})+|\d+)\D*$/.exec(seat.seatLabel) ?? [];
+    const [, digits] = /^\D*(\d{1,3}(?:[.,'’ ]\d{3})+|\d+)(?:[.,]\d\d?)?\D*$/.exec(seat.seatLabel) ?? [];
     const section = `section ${level}\n${seat.sectionLabel}`;
     const row = `${section}\n${seat.rowLabel}`;
     const groups = known.getOrInsertComputed(`${row}\n${seat.category}`, () => [
@@ -141,10 +141,10 @@ class SeatLines {
       return { isTotals, reason: 'its number or its price is a total of other lines' };
     }
     // A count that was typed by hand may be out of date. Numbers such as 101 begin a block.
-    const lacksRow = this.#hasRows && seat.rowLabel === '' && seat.position === null;
+    const lacksRow = this.#hasRows && !/[\p{L}\p{N}]/u.test(seat.rowLabel) && seat.position === null;
     const countsOn = [-1, 1].some((step) => {
       const other = this.entries[index + step];
-      return other?.seat.rowLabel === '' && other.number === number + step;
+      return other?.seat.rowLabel === seat.rowLabel && other.number === number + step;
     });
     if (!isAlone || !lacksRow || countsOn || (number > this.entries.length && number % 100 === 1)) return null;
     return unclear(`it has no row, and ${quoted(seat.seatLabel)} may be a count of seats`);
