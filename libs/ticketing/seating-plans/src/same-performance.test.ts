@@ -30,6 +30,8 @@ it.each<[Bill, Bill]>([
   [{ venue: 'Blueroom' }, { venue: 'The Blue Room', address: 'Hamburg' }],
   [{ address: 'Hafenstr. 4' }, { address: 'Hafenstraße 4, 20359 Hamburg' }],
   [{}, { name: 'Romeo and Juliet, a ballet' }],
+  [{ venue: null }, { name: 'Romeo & Juliet (corrected)', venue: null }],
+  [{}, { name: 'Romeo & Juliet v2', venue: 'Großes Haus, Hamburg' }],
 ])('E27: %j is %j', async (one, other) => {
   expect(await compare(one, other)).toEqual([true, true]);
 });
@@ -41,6 +43,8 @@ it.each<[Bill, Bill]>([
   [{}, { name: 'Romeo & Juliet: parking', section: 'Car park' }],
   [{ standing: true }, { name: 'Pottery', standing: true }],
   [{ venue: null }, { name: 'Hamlet', venue: null }],
+  [{ venue: 'Screen 1' }, { name: 'Romeo & Juliet 3D', venue: 'Screen 2' }],
+  [{ venue: 'Odeon' }, { name: 'Hamlet', venue: 'Odeon 2' }],
   [{ name: '★', venue: null }, { name: '♥' }],
   [{ name: '第九', venue: null }, { name: '第五' }],
 ])('E27: %j is not %j', async (one, other) => {

@@ -11,14 +11,17 @@ type Venue = NonNullable<EventDetails['venue']>;
 
 /**
  * Two real events that start at the same instant are one performance if they have the same name, unless their venues
- * differ. With different names, they are one if they have the same venue and a seat in common.
+ * differ. With different names, they must have a seat in common, and either the same venue or a name that only adds words
+ * to the other, such as "(corrected)".
  */
 export async function isSamePerformance(first: Performance, second: Performance): Promise<boolean> {
   const [one, other] = [first.details, second.details];
   if (one.test || other.test || one.startsAt.getTime() !== other.startsAt.getTime()) return false;
-  if (keyOf(one.name) === keyOf(other.name)) return !one.venue || !other.venue || mayBeSame(one.venue, other.venue);
-  if (!one.venue || !other.venue || keyOf(one.venue.name) !== keyOf(other.venue.name)) return false;
-  if (!mayBeSame(one.venue, other.venue)) return false;
+  if (one.venue && other.venue && !mayBeSame(one.venue, other.venue)) return false;
+  if (keyOf(one.name) === keyOf(other.name)) return true;
+  const isSameVenue = one.venue && other.venue && keyOf(one.venue.name) === keyOf(other.venue.name);
+  const hasWords = [one, other].every(({ name }) => wordsOf(name).length > 0);
+  if (!isSameVenue && !(hasWords && isShortForm(one.name, other.name))) return false;
   return !seatsOf(await first.readHall()).isDisjointFrom(seatsOf(await second.readHall()));
 }
 
@@ -26,14 +29,14 @@ export async function isSamePerformance(first: Performance, second: Performance)
 function mayBeSame(one: Venue, other: Venue): boolean {
   const isAbbreviation = (short: string, long: string): boolean => /\D$/.test(short) && long.startsWith(short);
   return (
-    isShortForm(one.name, other.name, () => false) &&
+    isShortForm(one.name, other.name) &&
     isShortForm(one.address ?? '', other.address ?? '', (a, b) => isAbbreviation(a, b) || isAbbreviation(b, a))
   );
 }
 
-function isShortForm(one: string, other: string, areAlike: (word: string, otherWord: string) => boolean): boolean {
+function isShortForm(one: string, other: string, areAlike?: (word: string, otherWord: string) => boolean): boolean {
   const isIn = (words: readonly string[], all: readonly string[]): boolean =>
-    words.every((word) => all.some((each) => each === word || areAlike(word, each)));
+    words.every((word) => all.some((each) => each === word || areAlike?.(word, each) === true));
   const [first, second] = [wordsOf(one), wordsOf(other)];
   return keyOf(one) === keyOf(other) || isIn(first, second) || isIn(second, first);
 }
