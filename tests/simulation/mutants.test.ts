@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { fileOfTest } from './mutants/mutant-test.ts';
 import { applyMutant } from './mutants/mutated-copy.ts';
 import { mutants } from './mutants/mutants.ts';
-import { scenarios } from './scenarios/scenarios.ts';
 
 const repository = path.resolve(import.meta.dirname, '..', '..');
 
@@ -17,8 +17,7 @@ describe('the mutants of the protocol', () => {
   it.each(mutants)('$id matches its source exactly once', (mutant) => {
     const source = fs.readFileSync(path.join(repository, mutant.file), 'utf8');
     expect(applyMutant(mutant, source)).not.toBe(source);
-    if (mutant.scenario !== undefined && mutant.simulation === undefined)
-      expect(Object.keys(scenarios)).toContain(mutant.scenario);
+    if (mutant.test !== undefined) expect(fileOfTest(mutant.test)).toMatch(/\.test\.ts$/);
   });
 
   it('fail if the source has changed', () => {

@@ -9,7 +9,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/cleanable-range.ts`,
     find: 'log.lastStableOffset',
     replace: 'log.highWatermark',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'clean-beyond-high-watermark',
@@ -24,7 +24,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/segment-cleaner.ts`,
     find: 'if (transactions.abortedTransactionOf(batch) !== null) continue;',
     replace: '',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'remove-new-tombstones',
@@ -32,7 +32,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/batch-cleaner.ts`,
     find: '(isTombstone && isExpired)',
     replace: 'isTombstone',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'remove-markers-with-data',
@@ -40,7 +40,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/batch-cleaner.ts`,
     find: 'if (this.#transactions.onMarker(batch)) return batch;',
     replace: '',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'remove-last-producer-batch',
@@ -48,7 +48,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/batch-cleaner.ts`,
     find: 'lastOffset === batchLastOffset(batch)',
     replace: 'lastOffset < 0',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'remove-epoch-starts',
@@ -56,7 +56,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/batch-cleaner.ts`,
     find: 'batchPartitionLeaderEpoch(batch) !== this.#leaderEpoch',
     replace: 'false',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'index-only-cleaned-transactions',
@@ -64,7 +64,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/batch-cleaner.ts`,
     find: 'return !this.#emptyTransactions',
     replace: 'return transaction.lastOffset < this.#options.endOffset && !this.#emptyTransactions',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'swap-without-sync',
@@ -72,7 +72,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: `${CLEANER}/cleaned-segment.ts`,
     find: 'file.sync(done)',
     replace: 'done(null)',
-    scenario: 'compacted-log',
+    test: 'has the last committed value of each key and the same producers',
   },
   {
     id: 'accept-unsynced-gaps',

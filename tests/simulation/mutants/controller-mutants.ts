@@ -19,7 +19,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: ALTER_PARTITION,
     find: 'const isIncarnation = brokerEpoch === -1 || broker?.epoch === brokerEpoch;',
     replace: 'const isIncarnation = true;',
-    scenario: 'restart-with-empty-disk',
+    test: 'a broker that restarts with an empty disk is not added to the ISR',
   },
   {
     id: 'stale-partition-epoch',
@@ -83,7 +83,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: PRODUCERS,
     find: 'return batch.firstSequence === expected ? NEXT : rejected(',
     replace: 'return batch.firstSequence <= expected ? NEXT : rejected(',
-    scenario: 'late-retry',
+    test: 'write a batch once, even if it arrives again after many later ones',
   },
   {
     id: 'forget-retries',

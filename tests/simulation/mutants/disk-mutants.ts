@@ -12,7 +12,7 @@ export const diskMutants: readonly Mutant[] = [
     file: REPORTS,
     find: 'if (isFailing && isInSync && !isOffline) return',
     replace: 'if (isFailing && isInSync && isOffline) return',
-    scenario: 'failed-sync',
+    test: 'acknowledges nothing after a failed sync, and another replica becomes the leader',
   },
   {
     id: 'never-check-full-disks',
@@ -20,7 +20,7 @@ export const diskMutants: readonly Mutant[] = [
     file: REPORTS,
     find: 'return isFailing && !isFenced && (isOffline || !isInSync);',
     replace: 'return isFailing && isFenced && !isFenced && (isOffline || !isInSync);',
-    scenario: 'full-disks',
+    test: 'all replicas are in sync again when there is free space',
   },
   {
     id: 'no-election-for-returning-leader',
@@ -28,7 +28,7 @@ export const diskMutants: readonly Mutant[] = [
     file: DIRECTORIES,
     find: 'const election = partition.leader === NO_LEADER ?',
     replace: 'const election = partition.leader < NO_LEADER ?',
-    scenario: 'returning-leader',
+    test: 'is elected again when there is free space',
   },
   {
     id: 'offline-replicas-lead',
@@ -50,7 +50,7 @@ export const diskMutants: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/unified-log.ts',
     find: 'if (corruptFrom === null) return;',
     replace: 'if (corruptFrom === null || corruptFrom >= 0) return;',
-    scenario: 'corrupt-leader',
+    test: 'hands over its leadership when a fetch finds a corrupt',
   },
   {
     id: 'serve-corrupt-batches',
@@ -58,7 +58,7 @@ export const diskMutants: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/read/log-reader.ts',
     find: "return hasValidChecksum(this.#buffer, at) ? null : 'checksum';",
     replace: "return hasValidChecksum(this.#buffer, at) || at >= 0 ? null : 'checksum';",
-    scenario: 'corrupt-leader',
+    test: 'hands over its leadership when a fetch finds a corrupt',
   },
   {
     id: 'trust-page-cache',
@@ -66,7 +66,7 @@ export const diskMutants: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/recovery/log-loader.ts',
     find: 'if (hadCleanShutdown || (config.flushMessages === Number.POSITIVE_INFINITY && !isCompacted)) return;',
     replace: 'if (config.flushMessages >= 0) return;',
-    scenario: 'restart-after-failed-sync',
+    test: 'acknowledged after a failed sync and a restart survive a power cut',
   },
   {
     id: 'last-member-leaves',
@@ -74,7 +74,7 @@ export const diskMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'const shouldKeepIsr = targetIsr.length === 0 && !rules.isElrEnabled;',
     replace: 'const shouldKeepIsr = targetIsr.length < 0 && !rules.isElrEnabled;',
-    scenario: 'without-elr',
+    test: 'a partition waits for the last member of its ISR',
   },
   {
     id: 'elr-without-feature',
@@ -82,7 +82,7 @@ export const diskMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'if (!rules.isElrEnabled) return { elr, lastKnownElr };',
     replace: '',
-    scenario: 'without-elr',
+    test: 'a partition waits for the last member of its ISR',
   },
   {
     id: 'no-snapshot-for-lagging-replica',
@@ -90,7 +90,7 @@ export const diskMutants: readonly Mutant[] = [
     file: POSITION,
     find: "if (latestSnapshot !== null && offset < logStartOffset) return { type: 'snapshot', id: latestSnapshot.id };",
     replace: '',
-    scenario: 'snapshot-for-lagging-broker',
+    test: 'send a snapshot in several chunks to a broker',
   },
   {
     id: 'forget-snapshot-epoch',
@@ -105,6 +105,6 @@ export const diskMutants: readonly Mutant[] = [
     file: 'libs/broker/metadata-quorum/src/raft/snapshot-download.ts',
     find: "return this.#position === this.#sizeInBytes ? 'complete' : 'incomplete';",
     replace: "return this.#position > 0 ? 'complete' : 'incomplete';",
-    scenario: 'snapshot-for-empty-disk',
+    test: 'send a snapshot in several chunks to a broker',
   },
 ];

@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import path from 'node:path';
+import { failureOfTest } from './mutant-test.ts';
 import { MutatedCopy } from './mutated-copy.ts';
 import { type Mutant, mutants } from './mutants.ts';
 import { runSeeds } from '../seed-pool.ts';
@@ -14,8 +13,6 @@ export interface MutantRunOptions {
   /** Kills the workers. */
   readonly signal?: AbortSignal | undefined;
 }
-
-const SCENARIO_TIMEOUT_MS = 60_000;
 
 export async function runMutants(options: MutantRunOptions): Promise<boolean> {
   const selected = selectMutants(options.selection);
@@ -36,32 +33,16 @@ function selectMutants(selection: string): readonly Mutant[] {
 
 async function isKilled(mutant: Mutant, options: MutantRunOptions): Promise<boolean> {
   using copy = new MutatedCopy(mutant);
-  const killedBy =
-    (await killedByScenario(mutant, copy.library, options.signal)) ?? (await killedBySeed(copy.library, options));
-  const outcome = killedBy === null ? `SURVIVED ${options.seeds} seeds` : `killed by ${killedBy}`;
-  options.print(`${mutant.id} (${mutant.rule}): ${outcome}`);
+  const { id, rule, test } = mutant;
+  const killedBy = await (test === undefined ? killedBySeed(copy.library, options) : killedByTest(test, copy, options));
+  const survived = test === undefined ? `${options.seeds} seeds` : `the test "${test}"`;
+  options.print(`${id} (${rule}): ${killedBy === null ? `SURVIVED ${survived}` : `killed by ${killedBy}`}`);
   return killedBy !== null;
 }
 
-/** Runs the scenario in a separate process, because a mutant can make it hang. */
-async function killedByScenario(
-  { scenario, simulation }: Mutant,
-  library: string,
-  signal?: AbortSignal,
-): Promise<string | null> {
-  if (scenario === undefined) return null;
-  const worker = path.join(import.meta.dirname, '..', 'scenario-worker.ts');
-  const parameters = [worker, library, scenario];
-  // Scenarios of transactions have deadlines in virtual time, so a slow machine cannot kill their mutants.
-  const timeout = simulation === 'transactions' ? 0 : SCENARIO_TIMEOUT_MS;
-  const [status, stdout, stderr] = await new Promise<[unknown, string, string]>((resolve) => {
-    execFile(process.execPath, parameters, { timeout, signal }, (error, ...output) =>
-      resolve([error === null ? 0 : error.code, ...output]),
-    );
-  });
-  signal?.throwIfAborted();
-  if (status === 1 && stdout === '') throw new Error(`Scenario ${scenario} did not start: ${stderr}`);
-  return status === 0 ? null : `scenario ${scenario}: ${stdout.split('\n')[0] ?? 'no output'}`;
+async function killedByTest(title: string, copy: MutatedCopy, { signal }: MutantRunOptions): Promise<string | null> {
+  const failure = await failureOfTest(title, copy.folder, signal);
+  return failure === null ? null : `the test "${title}": ${failure}`;
 }
 
 async function killedBySeed(

@@ -18,8 +18,8 @@ export interface Mutant {
   /** Source code that occurs exactly once in the file. */
   readonly find: string;
   readonly replace: string;
-  /** Scenario that detects the mutant, if seeds are unlikely to. */
-  readonly scenario?: string;
+  /** Part of the title of a test in `libs/broker` that kills the mutant, if seeds are unlikely to. */
+  readonly test?: string;
   /** Default `cores`. */
   readonly simulation?: SimulationName;
 }

@@ -25,7 +25,7 @@ export class MutatedCopy implements Disposable {
     fs.mkdirSync(scope, { recursive: true });
     for (const name of COPIED_PROJECTS) {
       const target = path.join(this.folder, name);
-      const isSource = (file: string): boolean => !file.endsWith('.test.ts') && !file.includes('node_modules');
+      const isSource = (file: string): boolean => !file.includes('node_modules');
       fs.cpSync(path.join(repository, name), target, { recursive: true, filter: isSource });
       const manifest = JSON.parse(fs.readFileSync(path.join(target, 'package.json'), 'utf8')) as { name: string };
       fs.symlinkSync(target, path.join(scope, path.basename(manifest.name)), 'dir');

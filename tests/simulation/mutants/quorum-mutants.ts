@@ -12,7 +12,7 @@ export const quorumMutants: readonly Mutant[] = [
     file: POSITION,
     find: 'return other.epoch > own.epoch || (other.epoch === own.epoch && other.offset >= own.offset);',
     replace: 'return other.offset >= 0 || own.offset >= 0;',
-    scenario: 'vote-for-shorter-log',
+    test: 'do not elect a controller that lacks committed records',
   },
   {
     id: 'two-votes-per-epoch',
@@ -56,6 +56,6 @@ export const quorumMutants: readonly Mutant[] = [
     file: POSITION,
     find: 'if (end.epoch === epoch && offset <= end.endOffset) return valid;',
     replace: 'if (end.epoch <= epoch) return valid;',
-    scenario: 'deposed-controller',
+    test: 'truncate what a dead leader had not committed when it returns',
   },
 ];

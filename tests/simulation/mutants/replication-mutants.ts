@@ -17,7 +17,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: FOLLOWER,
     find: 'else if (latestLeaderEpoch === UNDEFINED_EPOCH && logEndOffset > highWatermark) {',
     replace: 'else if (latestLeaderEpoch >= UNDEFINED_EPOCH && logEndOffset > highWatermark) {',
-    scenario: 'restart-below-high-watermark',
+    test: 'keeps that record when it restarts',
   },
   {
     id: 'no-divergence-check',
@@ -47,7 +47,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: 'libs/broker/replication/src/fetch-check.ts',
     find: 'if (currentLeaderEpoch === UNDEFINED_EPOCH || currentLeaderEpoch === leaderEpoch) return',
     replace: 'if (currentLeaderEpoch >= UNDEFINED_EPOCH || currentLeaderEpoch === leaderEpoch) return',
-    scenario: 'fetch-with-other-epoch',
+    test: 'is rejected by leaders, and followers return the current leader',
   },
   {
     id: 'joining-not-in-maximal-isr',
@@ -79,7 +79,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: MEMBERSHIP,
     find: 'follower.logEndOffset >= leader.epochStartOffset &&',
     replace: '',
-    scenario: 'join-at-epoch-start',
+    test: 'adds no replica to the ISR before the start of its epoch',
   },
   {
     id: 'fetch-of-former-process',
@@ -87,7 +87,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: FETCH_CHECK,
     find: 'return brokerEpoch !== UNKNOWN_BROKER_EPOCH && brokerEpoch < currentBrokerEpoch',
     replace: 'return brokerEpoch > currentBrokerEpoch + 1_000_000',
-    scenario: 'fetch-of-former-process',
+    test: 'a fetch of an earlier incarnation of a follower does not update its state',
   },
   {
     id: 'high-watermark-below-min-isr',
@@ -135,7 +135,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: REPLICA,
     find: "if (validation.type === 'read' && params.replicaId !== CONSUMER",
     replace: "if (validation.type !== 'rejected' && params.replicaId !== CONSUMER",
-    scenario: 'diverging-fetch',
+    test: 'KAFKA-13141, R23: a diverging fetch does not count as progress',
   },
   {
     id: 'high-watermark-before-truncation',
@@ -144,7 +144,7 @@ export const replicationMutants: readonly Mutant[] = [
     find: 'else this.#truncateOnFetchResponse(response, effects);',
     replace:
       'else { this.#applyLeaderOffsets(response.highWatermark, response.logStartOffset, effects); this.#truncateOnFetchResponse(response, effects); }',
-    scenario: 'high-watermark-with-truncation',
+    test: 'a follower truncates before it applies the high watermark of the same response',
   },
   {
     id: 'keep-empty-epoch',
@@ -153,7 +153,7 @@ export const replicationMutants: readonly Mutant[] = [
     find: 'const isBelowLogStart = offset < this.#log.logStartOffset;',
     replace:
       "const isBelowLogStart = offset < this.#log.logStartOffset; if (offset === this.#log.logEndOffset) { this.#transitionTo({ type: 'ready' }, effects); return; }",
-    scenario: 'empty-epoch',
+    test: 'an epoch without records is removed from the epoch cache',
   },
   {
     id: 'append-later-epochs',
@@ -161,7 +161,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: BATCHES,
     find: 'isLater = batchPartitionLeaderEpoch(bytes, position) > leaderEpoch;',
     replace: 'isLater = batchPartitionLeaderEpoch(bytes, position) > leaderEpoch + 1_000_000;',
-    scenario: 'later-epoch',
+    test: 'a follower never appends batches of a later epoch than its fetch',
   },
   {
     id: 'accept-any-response',
@@ -176,7 +176,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: LEADER,
     find: 'return acks === -1 && this.isUnderMinIsr ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;',
     replace: 'return ErrorCode.NONE;',
-    scenario: 'below-min-isr',
+    test: 'rejects acks=all before writing, holds back the high watermark',
   },
   {
     id: 'remove-idle-followers',
@@ -184,7 +184,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: 'libs/broker/replication/src/leader/replica-state.ts',
     find: 'return state.logEndOffset === leaderEndOffset || nowMs',
     replace: 'return nowMs',
-    scenario: 'stopped-follower',
+    test: 'holds back the high watermark until it has left the ISR',
   },
   {
     id: 'apply-isr-before-min-isr',
@@ -192,7 +192,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: REPLICA,
     find: "return event.type === 'isr-response' && event.result.type === 'accepted';",
     replace: 'return event.type === undefined;',
-    scenario: 'raised-min-isr',
+    test: 'a smaller ISR takes effect together with its min.insync.replicas',
   },
   {
     id: 'revert-outdated-proposal',
@@ -214,7 +214,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: REPLICA,
     find: 'return leaderEpoch > currentEpoch + 1 || (',
     replace: 'return (',
-    scenario: 'missed-epoch',
+    test: 'a leader forgets what followers reported if another broker may have led in between',
   },
   {
     id: 'lead-while-writing',
@@ -229,6 +229,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: FOLLOWER,
     find: 'if (leaderEnd < logEndOffset) {',
     replace: 'if (leaderEnd < 0) {',
+    test: 'an empty log that starts after the end of an unclean leader’s log restarts there',
   },
   {
     id: 'keep-records-before-leader-start',
@@ -244,7 +245,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: FOLLOWER,
     find: 'if (diverging.endOffset <= leaderStart) {',
     replace: 'if (diverging.endOffset < -1) {',
-    scenario: 'divergence-below-log-start',
+    test: 'a log that diverges below the start of the leader’s log is deleted completely',
   },
   {
     id: 'accept-deleted-history',
@@ -252,7 +253,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: FETCH_CHECK,
     find: 'if (endOffset === log.logStartOffset && isHistoryUnknown(params, partition, context))',
     replace: 'if (endOffset < -1)',
-    scenario: 'end-at-log-start',
+    test: 'a log that ends at the start of the leader’s log, in an epoch without records',
   },
   {
     id: 'reject-batch-at-log-start',

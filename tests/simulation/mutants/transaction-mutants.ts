@@ -7,7 +7,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/producers/open-transactions.ts',
     find: 'return lowestOf(this.#unstable);',
     replace: 'return lowestOf(this.#open);',
-    scenario: 'leader-dies-before-replication',
+    test: 'a marker counts when it is replicated, also on followers',
   },
   {
     id: 'markers-before-decision-replicated',
@@ -15,7 +15,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/transaction-coordinator/src/transaction-coordinator-shard.ts',
     find: 'entry.write = { next, token, errorCode };',
     replace: 'entry.write = { next, token, errorCode }; this.#onStateEntered(new Entry(transactionalId, next));',
-    scenario: 'coordinator-dies-before-replication',
+    test: 'a decision has no effect before it is replicated',
   },
   {
     id: 'guard-is-boolean',
@@ -23,7 +23,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/producers/verification-guards.ts',
     find: '++this.#lastGuard',
     replace: '1',
-    scenario: 'late-confirmation',
+    test: 'a batch is rejected if the marker overtakes its confirmation',
   },
   {
     id: 'verification-skipped',
@@ -31,7 +31,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/server/src/transactions/transaction-verifier.ts',
     find: '!this.#isEnabled && ',
     replace: '',
-    scenario: 'late-batch',
+    test: 'a batch after the end is rejected',
   },
   {
     id: 'equal-epoch-marker-accepted',
@@ -39,7 +39,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: 'marker.producerEpoch === entry.producerEpoch',
     replace: 'false',
-    scenario: 'late-marker',
+    test: 'a late marker does not end the next transaction in version 2',
   },
   {
     id: 'equal-epoch-marker-rejected',
@@ -47,7 +47,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: '(lacksBump && entry.currentTransactionFirstOffset >= 0)',
     replace: 'lacksBump',
-    scenario: 'lost-marker-response',
+    test: 'a marker is sent again, and written once',
   },
   {
     id: 'init-keeps-epoch',
@@ -55,7 +55,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/transaction-coordinator/src/transitions.ts',
     find: 'keepsId ? current.producerEpoch + 1',
     replace: 'keepsId ? current.producerEpoch',
-    scenario: 'successor',
+    test: 'a new producer fences an idle one',
   },
   {
     id: 'coordinator-epoch-ignored',
@@ -63,7 +63,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/commit-log/src/producers/transaction-validation.ts',
     find: 'marker.coordinatorEpoch < entry.coordinatorEpoch',
     replace: 'false',
-    scenario: 'coordinator-dies-after-decision',
+    test: 'the next coordinator writes the markers, and fences the old ones',
   },
   {
     id: 'offsets-applied-on-abort',
@@ -78,7 +78,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/group-coordinator/src/group-metadata-manager.ts',
     find: '= contents.transactionalOffsets;',
     replace: '= new contents.transactionalOffsets.constructor();',
-    scenario: 'group-coordinator-dies',
+    test: 'offsets wait for their marker, also at the next coordinator',
   },
   {
     id: 'decisions-not-resumed',
@@ -86,7 +86,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/transaction-coordinator/src/transaction-coordinator-shard.ts',
     find: 'values()) this.#onStateEntered(entry);',
     replace: 'values()) if (!isPrepared(entry.metadata)) this.#onStateEntered(entry);',
-    scenario: 'coordinator-dies-after-decision',
+    test: 'the next coordinator writes the markers, and fences the old ones',
   },
   {
     id: 'abort-keeps-epoch',
@@ -94,7 +94,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/transaction-coordinator/src/transitions.ts',
     find: 'producerEpoch: current.producerEpoch + 1, lastProducer }',
     replace: 'lastProducer }',
-    scenario: 'producer-dies',
+    test: 'the next coordinator ends the transactions of dead producers, and fences them',
   },
   {
     id: 'aborted-records-not-reported',
@@ -109,7 +109,7 @@ const changes: readonly Mutant[] = [
     file: 'libs/broker/group-coordinator/src/group-coordinator-shard.ts',
     find: 'return requireStable ?',
     replace: 'return false ?',
-    scenario: 'group-coordinator-dies',
+    test: 'offsets wait for their marker, also at the next coordinator',
   },
 ];
 

@@ -1,6 +1,12 @@
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
-import { type MetadataImage, LeaderRecoveryState, unfencedBrokers, partitionOf } from '@seatlog/metadata-quorum';
-import { describe, expect, it } from 'vitest';
+import {
+  DEFAULT_QUORUM_LIMITS,
+  type MetadataImage,
+  LeaderRecoveryState,
+  unfencedBrokers,
+  partitionOf,
+} from '@seatlog/metadata-quorum';
+import { describe, expect, it, vi } from 'vitest';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 
 const imageOf = (cluster: MemoryCluster, id: number): MetadataImage => cluster.quorum(id).image;
@@ -216,6 +222,41 @@ describe('dedicated controllers and brokers', () => {
     await cluster.start([4]);
     await cluster.until(() => unfencedBrokers(imageOf(cluster, 5)).length === 2, 'the broker is back');
   });
+
+  it('F26: do not elect a controller that lacks committed records, even as the only candidate', async () => {
+    const neverCandidate = {
+      'controller.quorum.fetch.timeout.ms': '600000',
+      'controller.quorum.election.timeout.ms': '600000',
+    };
+    const nodes = { voters: [1, 2, 3], brokers: [4], nodeSettings: { 3: neverCandidate } };
+    await using cluster = await new MemoryCluster(nodes).startAll();
+    cluster.kill(1);
+    expect(await cluster.createTopic(4, 'seats')).toBe(ErrorCode.NONE);
+    for (const id of [2, 3]) cluster.kill(id);
+    const started = Promise.all([cluster.begin(1), cluster.begin(3)]);
+    await cluster.advance(6000);
+    expect(leaderOf(cluster, 4)).not.toBe(1);
+    await cluster.wait(Promise.all([started, cluster.begin(2)]));
+    await waitForSameMetadata(cluster, [1, 2, 3, 4]);
+    expect([...imageOf(cluster, 1).topics.keys()]).toEqual(['seats']);
+  });
+
+  it.each(['intact', 'empty'])(
+    'F24, F26: send a snapshot in several chunks to a broker with an %s disk',
+    async (disk) => {
+      using _ = vi.spyOn(DEFAULT_QUORUM_LIMITS, 'snapshotChunkBytes', 'get').mockReturnValue(100);
+      const snapshots = { 'metadata.log.max.record.bytes.between.snapshots': '500' };
+      await using cluster = await new MemoryCluster({ voters: [1], brokers: [4, 5], settings: snapshots }).startAll();
+      await cluster.stop(5);
+      if (disk === 'empty') cluster.wipe(5);
+      for (const name of roundNames(8)) expect(await cluster.createTopic(4, name, [[4, 5]])).toBe(ErrorCode.NONE);
+      await cluster.start([5]);
+      expect(cluster.messages(5)).toContain('Installed a metadata snapshot from the leader');
+      const isInSync = (name: string): boolean => partitionOf(cluster.image, name, 0)?.isr.includes(5) === true;
+      await cluster.until(() => roundNames(8).every(isInSync), 'the broker is in sync');
+      await waitForSameMetadata(cluster, [1, 4, 5]);
+    },
+  );
 
   it('describe the quorum on a client listener', async () => {
     await using cluster = await new MemoryCluster({ voters: [1, 2, 3], brokers: [4, 5], settings }).startAll();

@@ -52,6 +52,20 @@ describe('a leader whose disk is full', () => {
     const again = await cluster.produce(1, 'seats', ['c']);
     expect(again()).toMatchObject({ errorCode: 0, baseOffset: 2 });
   });
+
+  it('F7: is elected again when there is free space, if the other replicas have failed meanwhile', async () => {
+    const cluster = await ReplicatedCluster.checked([1, 2, 3], 3);
+    cluster.disk(1).fault = failing('write', 'ENOSPC');
+    await cluster.produce(1, 'seats', ['full'], { acks: 1 });
+    await cluster.advance(100);
+    expect(cluster.partition('seats')).toMatchObject({ leader: 2, elr: [1] });
+    for (const id of [2, 3]) await cluster.fail(id);
+    expect(cluster.partition('seats').leader).toBe(-1);
+    cluster.disk(1).fault = () => undefined;
+    await cluster.advance(3000);
+    expect(cluster.partition('seats')).toMatchObject({ leader: 1, leaderRecoveryState: 0 });
+    await cluster.converge();
+  });
 });
 
 describe('disks that are all full', () => {
@@ -95,6 +109,24 @@ describe('a fenced log', () => {
     await cluster.advance(5000);
     expect(elsewhere()).toMatchObject({ errorCode: 0, baseOffset: 2 });
     expect(cluster.isr('seats')).toEqual([2, 3]);
+    cluster.kill(1);
+    await cluster.restart(1);
+    await cluster.advance(3000);
+    expect(cluster.isr('seats')).toEqual([2, 3, 1]);
+  });
+
+  it('F8, F2: records that are acknowledged after a failed sync and a restart survive a power cut', async () => {
+    const cluster = await threeBrokers({ 'flush.messages': '1' }, [1]);
+    cluster.disk(1).fault = failing('sync', 'EIO');
+    expect((await cluster.produce(1, 'seats', ['unsynced']))()?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+    cluster.kill(1);
+    cluster.disk(1).fault = () => undefined;
+    // The start finds the record in the page cache, from where no later sync would write it.
+    await cluster.restart(1);
+    expect((await cluster.produce(1, 'seats', ['c']))()).toMatchObject({ errorCode: 0, baseOffset: 3 });
+    cluster.kill(1, 'power');
+    await cluster.restart(1);
+    expect(await cluster.values(1, 'seats')).toEqual(['a', 'b', 'unsynced', 'c']);
   });
 
   it('F8: removes a follower from the ISR', async () => {

@@ -39,6 +39,15 @@ describe('three brokers', () => {
     }
   });
 
+  it('F29: write a batch once, even if it arrives again after many later ones', async ({ cluster }) => {
+    const producer = { producerId: 7, producerEpoch: 0, timestamp: cluster.clock.now() };
+    for (const baseSequence of [0, 1, 2, 3, 4, 5, 6, 7, 0, 8]) {
+      const batch = batchOf({ values: [String(baseSequence)], ...producer, baseSequence });
+      await cluster.ask(1, apis.produce, 9, produceRequest('seats', batch));
+    }
+    expect((await cluster.values(1, 'seats')).join('')).toBe('012345678');
+  });
+
   it('R1: have one fetcher per leader, with its name', async ({ cluster }) => {
     await cluster.assignTopic('tickets', [[2, 1]]);
     const names = [1, 2, 3].map((id) => cluster.broker(id).replicas.fetchers.map(({ name }) => name));

@@ -16,6 +16,14 @@ export class NetworkCuts {
     this.#cut.add(`${from}>${to}`);
   }
 
+  /** Cuts both directions between a node and each of the others. */
+  isolate(node: number, others: readonly number[]): void {
+    for (const other of others) {
+      this.cut(node, other);
+      this.cut(other, node);
+    }
+  }
+
   heal(): void {
     this.#cut.clear();
     for (const pass of this.#delayed.splice(0)) pass();

@@ -3,32 +3,11 @@ import { TRANSACTION_STATE_TOPIC } from '@seatlog/metadata-quorum';
 import { describe, expect, it } from 'vitest';
 import { countLateTransactions } from '../http/broker-metrics-text.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import { scenarioNamed, type ScenarioName } from './testing/scenarios.ts';
 import { simulate } from './testing/simulation.ts';
 import { TransactionCluster } from './testing/transaction-cluster.ts';
 import { WireProducer } from './testing/wire-producer.ts';
 
-const titles: Record<ScenarioName, string> = {
-  'late-end-version-1': 'X24: a late EndTxn ends the next transaction in version 1 (KAFKA-17754)',
-  'late-end-version-2': 'X25: a late EndTxn has no effect in version 2',
-  'late-batch': 'X11: a batch after the end is rejected (KAFKA-14402)',
-  'late-confirmation': 'X12: a batch is rejected if the marker overtakes its confirmation (KAFKA-14884)',
-  'slow-coordinator': 'X15, X17: batches wait in order for one request, and other producers do not wait',
-  'slow-markers': 'X16, X24: the commit does not wait for markers, and the next batch only briefly',
-  'lost-marker-response': 'X4, X26: a marker is sent again, and written once (KAFKA-19999)',
-  'late-marker': 'X4, X30: a late marker does not end the next transaction in version 2 (KAFKA-19446)',
-  'coordinator-dies-after-decision': 'X27, F30: the next coordinator writes the markers, and fences the old ones',
-  'coordinator-dies-before-replication': 'X20, F30: a decision has no effect before it is replicated',
-  'leader-dies-before-replication': 'X2, X9, X26: a marker counts when it is replicated, also on followers',
-  'deleted-topic': 'X26: a transaction completes without its deleted topic',
-  'producer-dies': 'X28, F30: the next coordinator ends the transactions of dead producers, and fences them',
-  successor: 'X21, X29: a new producer fences an idle one',
-  'group-coordinator-dies': 'X31, X34, X35: offsets wait for their marker, also at the next coordinator',
-};
-
 describe('transactions on three brokers', () => {
-  it.each(Object.entries(titles).map(([name, title]) => [title, name]))('%s', (_, name) => scenarioNamed(name)?.());
-
   const first = Number(process.env['FAULT_SEED'] ?? 1);
   const seeds = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 1) }, (_, index) => first + index);
   it.each([...seeds, 911_994])('F30: process each input exactly once under the faults of seed %i', async (seed) => {

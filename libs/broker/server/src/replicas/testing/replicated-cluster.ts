@@ -2,14 +2,20 @@
  * A `MemoryCluster` of brokers 1 to n and one controller, for tests of replication. Sessions outlast every test, so
  * only the test fences and unfences a broker. Requests do not advance the time, so that a test can see them wait.
  */
+import assert from 'node:assert/strict';
 import { type Api, apis } from '@seatlog/kafka-protocol';
 import {
   beginControlledShutdown,
   type ControllerResult,
   createTopics,
+  ELR_FEATURE,
   fenceBroker,
   incrementalAlterConfigs,
   type MetadataImage,
+  type MetadataRecord,
+  partitionChange,
+  type PartitionImage,
+  partitionOf,
   ResourceType,
   unfenceBroker,
 } from '@seatlog/metadata-quorum';
@@ -17,6 +23,7 @@ import type { MemoryFileSystem } from '@seatlog/runtime/testing';
 import type { RunningBroker } from '../../broker.ts';
 import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
+import { ClusterChecker } from '../../lifecycle/testing/cluster-checker.ts';
 import type { PeerOutcome } from '../../network/peer-channel.ts';
 import type { BrokerServices } from '../../requests/services.ts';
 import { MemoryCluster, type MemoryClusterOptions } from '../../testing/memory-cluster.ts';
@@ -34,7 +41,7 @@ import {
 import { batchOf } from '../../testing/test-broker.ts';
 import type { Partition } from '../partition.ts';
 
-const CONTROLLER = 100;
+export const CONTROLLER = 100;
 const SCHEMA = controllerSchema(loadConfig({}).config);
 const LONG_SESSIONS = { 'broker.heartbeat.interval.ms': '3600000', 'broker.session.timeout.ms': '7200000' };
 /**
@@ -48,16 +55,71 @@ export interface Pending<Result> {
 }
 
 export class ReplicatedCluster extends MemoryCluster {
+  /** Only a cluster from `checked` has one. */
+  checker: ClusterChecker | undefined;
+
   static start(brokers: number, options: Omit<MemoryClusterOptions, 'voters'> = {}): Promise<ReplicatedCluster> {
     const settings = { ...LONG_SESSIONS, ...options.settings };
     const ids = Array.from({ length: brokers }, (_, index) => index + 1);
     return new ReplicatedCluster({ ...options, voters: [CONTROLLER], brokers: ids, settings }).startAll();
   }
 
+  /**
+   * Starts three brokers, and a topic `seats` with the committed record `a`, which the first replica leads. The
+   * invariants of the search for faults are checked after each step, and `converge` reports the broken ones.
+   */
+  static async checked(
+    replicas: readonly number[] = [1, 2, 3],
+    minInsyncReplicas = 2,
+    settings: Readonly<Record<string, string>> = {},
+  ): Promise<ReplicatedCluster> {
+    const cluster = await ReplicatedCluster.start(3, { settings });
+    cluster.checker = new ClusterChecker(cluster, { syncs: false, allowsUncleanElections: false }, () => {});
+    for (const { id } of cluster.nodes) cluster.checker.observe(id);
+    await cluster.assignTopic('seats', [replicas], { 'min.insync.replicas': String(minInsyncReplicas) });
+    await cluster.produce(cluster.partition('seats').leader, 'seats', ['a']);
+    await cluster.advance(600);
+    return cluster;
+  }
+
+  /** Ends all faults, waits until the replicas of `seats` are equal, and throws if an invariant has been broken. */
+  async converge(): Promise<void> {
+    const partition = this.checker?.partitions.get('seats-0');
+    assert(partition !== undefined, 'the cluster is not checked');
+    const errors = this.checker?.errors ?? [];
+    this.cuts.heal();
+    for (const { id, files, running } of this.nodes) {
+      this.resume(id);
+      files.completions = 'immediate';
+      files.deliverAll();
+      if (running === null) await this.restart(id);
+    }
+    await this.until(() => errors.length > 0 || partition.hasConverged, 'all replicas are in sync');
+    assert.ifError(errors[0] ?? this.nodes.flatMap(({ fatal }) => fatal)[0]);
+    partition.verifyReplicas();
+  }
+
+  override async begin(id: number, startSignal?: AbortSignal): Promise<void> {
+    await super.begin(id, startSignal);
+    this.checker?.observe(id);
+  }
+
+  override kill(id: number, type?: 'process' | 'power'): void {
+    this.checker?.forget(id);
+    super.kill(id, type);
+  }
+
+  /** Kills a broker and fences it, as the end of its session would. */
+  async fail(id: number): Promise<void> {
+    this.kill(id);
+    this.fence(id);
+    await this.settle();
+  }
+
   /** Starts a broker on its disk. Its registration is marked as shutting down, so that it need not expire first. */
   async restart(brokerId: number): Promise<void> {
     const change = { brokerId, brokerEpoch: this.epochOf(brokerId), fenced: 0, inControlledShutdown: 1, logDirs: [] };
-    this.#change(() => ({ records: [{ type: 'BrokerRegistrationChangeRecord', ...change }], response: null }));
+    this.#commit({ type: 'BrokerRegistrationChangeRecord', ...change });
     await this.start([brokerId]);
   }
 
@@ -97,6 +159,16 @@ export class ReplicatedCluster extends MemoryCluster {
     this.#change((image) => incrementalAlterConfigs(image, { resources, validateOnly: false }, SCHEMA));
   }
 
+  disableElr(): void {
+    this.#commit({ type: 'FeatureLevelRecord', name: ELR_FEATURE, featureLevel: 0 });
+  }
+
+  /** Elects a member of the ISR, and leaves the ISR as it is. */
+  async moveLeader(topic: string, leader: number): Promise<void> {
+    this.#commit(partitionChange(this.image.topics.get(topic)?.id ?? '', 0, { leader }));
+    await this.settle();
+  }
+
   fence(id: number): void {
     this.#change((image) => fenceBroker(image, id, this.epochOf(id), SCHEMA));
   }
@@ -110,16 +182,19 @@ export class ReplicatedCluster extends MemoryCluster {
   }
 
   /** Delays the controller's decisions on requests of brokers, such as ISR changes, until `release`. */
-  holdRequests(): { readonly held: readonly unknown[]; release(): void } {
+  holdRequests(): { readonly held: readonly unknown[]; stopHolding(): void; release(): void } {
     const quorum = this.quorum(CONTROLLER);
     const change = quorum.change.bind(quorum);
     const held: (() => void)[] = [];
     quorum.change = (decide, done) => void held.push(() => change(decide, done));
-    const release = (): void => {
+    const stopHolding = (): void => {
       quorum.change = change;
+    };
+    const release = (): void => {
+      stopHolding();
       for (const serve of held.splice(0)) serve();
     };
-    return { held, release };
+    return { held, stopHolding, release };
   }
 
   /** Runs everything that needs no time to pass. */
@@ -205,8 +280,17 @@ export class ReplicatedCluster extends MemoryCluster {
     return ids.map((id) => this.replica(id, topic).highWatermark);
   }
 
+  /** Returns partition 0 as the controller has it. */
+  partition(topic: string): PartitionImage {
+    return partitionOf(this.image, topic, 0) ?? assert.fail(`there is no topic ${topic}`);
+  }
+
   isr(topic: string): readonly number[] {
-    return this.image.topics.get(topic)?.partitions[0]?.isr ?? [];
+    return this.partition(topic).isr;
+  }
+
+  #commit(record: MetadataRecord): void {
+    this.#change(() => ({ records: [record], response: null }));
   }
 
   #change(decide: (image: MetadataImage) => ControllerResult<unknown>): void {

@@ -7,7 +7,7 @@
  * open.
  *
  * Disk errors and unclean elections are not injected. A broker loses power only while every ISR has two members,
- * because the last member may lose acknowledged records with its page cache (R20). The simulation of replication covers
+ * because the last member may lose acknowledged records with its page cache (R20). The search for faults covers
  * those cases.
  */
 import assert from 'node:assert/strict';
@@ -19,8 +19,6 @@ import { COMPACTED, type SeedOptions, type SeedResult, SeedRun } from './seed-ru
 import { TransactionCluster } from './transaction-cluster.ts';
 import { stableOffset } from './wire-producer.ts';
 import { PARTITIONS, Workload } from './workload.ts';
-
-export { scenarioNamed } from './scenarios.ts';
 
 const INPUTS_PER_PARTITION = 10;
 const BROKER_FAULTS = 3;
