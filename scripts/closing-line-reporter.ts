@@ -4,7 +4,15 @@ import { join } from 'node:path';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
 import { isLongRun, testPart } from '../tests/long-run.ts';
 import { root } from './steps.ts';
-import { joinResults, ruleIdsIn, summarize, summarizeQuickRun, type TestResult } from './test-summary.ts';
+import {
+  describeSlowest,
+  type FileDuration,
+  joinResults,
+  ruleIdsIn,
+  summarize,
+  summarizeQuickRun,
+  type TestResult,
+} from './test-summary.ts';
 
 const MAX_MESSAGE_CHARACTERS = 1500;
 /**
@@ -63,6 +71,11 @@ function resultsOf(testModule: TestModule): TestResult[] {
   return [...tests.map(resultOf), ...outsideOfTests];
 }
 
+function durationOf(testModule: TestModule): FileDuration {
+  const { collectDuration, duration } = testModule.diagnostic();
+  return { file: testModule.relativeModuleId, ms: collectDuration + duration };
+}
+
 export default class ClosingLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly { readonly message: string }[]): void {
     const results = collect([
@@ -77,7 +90,9 @@ export default class ClosingLineReporter implements Reporter {
     const { text, hasPassed } =
       testPart === 'quick' ? summarizeQuickRun(results) : summarize(results, hasAllTests ? rules : undefined);
     if (!hasPassed) process.exitCode = 1;
+    const isInCi = RESULTS_FILE !== undefined || testPart === 'all';
+    const slowest = isInCi ? `\n${describeSlowest(modules.map(durationOf))}\n` : '';
     // Print after the summary of the default reporter, which writes it in the same tick.
-    setImmediate(() => process.stdout.write(`\n${text}\n`));
+    setImmediate(() => process.stdout.write(`${slowest}\n${text}\n`));
   }
 }

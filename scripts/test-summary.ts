@@ -26,7 +26,14 @@ export interface Summary {
   readonly hasPassed: boolean;
 }
 
+export interface FileDuration {
+  readonly file: string;
+  /** With the time of its imports. */
+  readonly ms: number;
+}
+
 const MAX_NAMES_PER_REASON = 5;
+const SLOWEST_FILES = 20;
 const LEFT_OUT =
   'LEFT OUT to save time: the tests with the tag `long`, which include most system tests.\n' +
   '  `npm run test:all` runs every test. `npm run test:rest` runs only those that were left out.';
@@ -64,6 +71,12 @@ export function summarizeQuickRun(results: readonly TestResult[]): Summary {
   const { text, hasPassed } = summarize(selected, { ids: [], excusesMachine: true });
   const lines = text.split('\n');
   return { text: lines.toSpliced(-1, 0, LEFT_OUT).join('\n'), hasPassed };
+}
+
+export function describeSlowest(files: readonly FileDuration[]): string {
+  const slowest = files.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_FILES);
+  const lines = slowest.map(({ file, ms }) => `${(ms / 1000).toFixed(1).padStart(8)} s  ${file}`);
+  return [`The ${lines.length} slowest files:`, ...lines].join('\n');
 }
 
 function untestedRules(results: readonly TestResult[], { ids, excusesMachine }: RuleCheck): string[] {

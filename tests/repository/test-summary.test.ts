@@ -1,6 +1,12 @@
 // The ids in this file belong to no real rule, because a title with a real one would count as its test.
 import { expect, it } from 'vitest';
-import { joinResults, summarize, summarizeQuickRun, type TestResult } from '../../scripts/test-summary.ts';
+import {
+  describeSlowest,
+  joinResults,
+  summarize,
+  summarizeQuickRun,
+  type TestResult,
+} from '../../scripts/test-summary.ts';
 
 const result = (name: string, state: TestResult['state'], more = {}): TestResult => ({
   id: name,
@@ -57,4 +63,11 @@ it('counts each test of two runs once, and keeps the failures of the first', () 
     text: 'FAILED: a.test.ts broken\n  why\n2 passed, 1 failed, 0 skipped',
     hasPassed: false,
   });
+});
+
+it('lists the twenty slowest files, and the slowest first', () => {
+  const files = Array.from({ length: 25 }, (_, index) => ({ file: `${index}.test.ts`, ms: index * 1500 }));
+  const lines = describeSlowest(files).split('\n');
+  expect(lines.slice(0, 3)).toEqual(['The 20 slowest files:', '    36.0 s  24.test.ts', '    34.5 s  23.test.ts']);
+  expect(lines.slice(20)).toEqual(['     7.5 s  5.test.ts']);
 });
