@@ -107,6 +107,7 @@ function testRelease(release: string): void {
       await startTicketing({
         dataDirectory: join(folder, 'demo'),
         external: { databaseUrl, redisUrl },
+        syncs: false,
         brokerProperties: WITHOUT_RETENTION,
         // As in the demo. Its workers use another assignor, and the stored group accepts no member without that one.
         simulated: { workPerSeatMs: 0 },

@@ -83,6 +83,9 @@ export class SaleStack implements AsyncDisposable {
     chmodSync(folder, 0o755);
     const stack = await startTicketing({
       events: [],
+      // The tests kill processes, and the page cache survives that.
+      syncs: false,
+      temporary: true,
       ...options,
       dataDirectory: join(folder, 'data'),
       appEnvironment: { ...environment, ...appEnvironment },
