@@ -1,7 +1,7 @@
-// Runs the static checks beside the build and the tests of `npm test`, and prints only those that fail. It is a process of
+// Runs the static checks beside the build and a part of the tests, and prints only those that fail. It is a process of
 // its own, because a process cannot raise its priority again.
 import { constants, setPriority } from 'node:os';
-import { staticChecks } from './static-checks.ts';
+import { quickChecks, remainingChecks, staticChecks } from './static-checks.ts';
 import { runSteps } from './steps.ts';
 
 // The checks inherit this priority, so they only use the CPU time that the build and waiting tests leave.
@@ -10,4 +10,6 @@ setPriority(constants.priority.PRIORITY_LOW);
 process.env['GOMAXPROCS'] = '1';
 // The linter and tsc keep most of what they allocate, so frequent garbage collections cost time and free little.
 process.env['GOGC'] = '300';
-process.exitCode = (await runSteps(staticChecks, { onlyFailures: true })) ? 0 : 1;
+const [part] = process.argv.slice(2);
+const checks = part === 'quick' ? quickChecks : part === 'rest' ? remainingChecks : staticChecks;
+process.exitCode = (await runSteps(checks, { onlyFailures: true })) ? 0 : 1;

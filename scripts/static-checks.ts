@@ -22,16 +22,25 @@ function typeCheck(name: string, project: string): Step {
   return toolStep(name, 'tsc', ['-p', project, '--singleThreaded', '--incremental', '--tsBuildInfoFile', cache]);
 }
 
+const lint = toolStep('lint', 'oxlint');
+const format = toolStep('format', 'biome', ['format', '.']);
+
 /** The slowest come first, so that none runs alone at the end. */
 export const staticChecks: readonly Step[] = [
   { name: 'dependency rules', run: checkDependencies },
-  toolStep('lint', 'oxlint'),
+  lint,
   typeCheck('types', '.'),
   shortProgram('unused code', toolPath('knip'), '--no-progress'),
   ...browserChecks,
   typeCheck('types of the web pages', 'apps/web'),
-  toolStep('format', 'biome', ['format', '.']),
+  format,
 ];
+
+/** Those of `npm test`. The linter computes most types anyway, so it reports their errors in less time than tsc needs. */
+export const quickChecks: readonly Step[] = [toolStep('lint and types', 'oxlint', ['--type-check']), format];
+
+/** Those of `npm run test:rest`. */
+export const remainingChecks: readonly Step[] = staticChecks.filter((step) => step !== lint && step !== format);
 
 interface CruiseResult {
   readonly summary: {
