@@ -21,10 +21,18 @@ const BYTES_PER_WORKER = 2e9;
 const MAX_WORKERS = 8;
 /** A container can have a lower limit than its machine. */
 const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
-/** Some tests wait for servers, and the additional worker uses that time. */
-const maxWorkers = Math.min(availableParallelism() + 1, Math.ceil(memoryBytes / BYTES_PER_WORKER), MAX_WORKERS);
-
 const isQuickRun = testPart === 'quick';
+/** Some tests wait for servers, and the additional workers use that time. Few quick tests start busy processes. */
+const wantedWorkers = availableParallelism() + (isQuickRun ? 2 : 1);
+const maxWorkers = Math.min(wantedWorkers, Math.ceil(memoryBytes / BYTES_PER_WORKER), MAX_WORKERS);
+
+const QUICK_NODE_OPTIONS = [
+  // Tests provoke warnings, such as those of a client without a broker, which would fill the screen.
+  '--no-warnings',
+  // All cores are busy, so fewer collections in one thread cost less CPU time than many parallel ones.
+  '--min-semi-space-size=32',
+  '--single-threaded-gc',
+];
 
 /** Returns the files that have no test for this run. Vitest would import each of them, only to skip its tests. */
 function filesOfOtherPart(): string[] {
@@ -39,8 +47,7 @@ function filesOfOtherPart(): string[] {
 const shared = {
   exclude: ['**/node_modules/**', '**/dist/**', ...filesOfOtherPart()],
   maxWorkers,
-  /** Tests provoke warnings, such as those of a client without a broker, which would fill the screen. */
-  execArgv: isQuickRun ? ['--no-warnings'] : [],
+  execArgv: isQuickRun ? QUICK_NODE_OPTIONS : [],
   /** One PostgreSQL and one Redis per run, which start when the first test needs them. */
   globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
   /** Files share the modules of a worker. Importing them per file takes two thirds of the CPU time of unit tests. */
