@@ -42,11 +42,11 @@ describe.each(NAMES)('K14: %s', (name) => {
   });
 
   it('F44: stops a decompression bomb at the limit', () => {
-    const bomb = compress(codec, Buffer.alloc(32 * MEGABYTE));
-    expect(bomb.length).toBeLessThan(2 * MEGABYTE);
+    const bomb = compress(codec, Buffer.alloc(8 * MEGABYTE));
+    expect(bomb.length).toBeLessThan(MEGABYTE / 2);
     expect(protocolErrorCodeOf(() => decompress(codec, bomb, MEGABYTE))).toBe('DECOMPRESSED_TOO_LARGE');
-    expect(protocolErrorCodeOf(() => decompress(codec, bomb, 32 * MEGABYTE - 1))).toBe('DECOMPRESSED_TOO_LARGE');
-    expect(decompress(codec, bomb, 32 * MEGABYTE)).toHaveLength(32 * MEGABYTE);
+    expect(protocolErrorCodeOf(() => decompress(codec, bomb, 8 * MEGABYTE - 1))).toBe('DECOMPRESSED_TOO_LARGE');
+    expect(decompress(codec, bomb, 8 * MEGABYTE)).toHaveLength(8 * MEGABYTE);
   });
 
   it('rejects truncated data', () => {
