@@ -83,11 +83,15 @@ it('names no line for a mistake on the command line', () => {
   expect(() => plan(STUDY, { name: 'partitions', value: 'x' })).toThrow(/^--partitions must be/);
 });
 
-it.each(listStudies())('the study $name has a question and a lesson, and takes less than ten minutes', (study) => {
-  const { question, estimatedSeconds, load } = planStudy(study, { overrides: [], command: '' }).plan;
-  expect([question, load?.file]).toEqual([expect.stringMatching(/\?$/), expect.stringMatching(/^# /)]);
-  expect(estimatedSeconds).toBeLessThan(600);
-});
+it.each(listStudies())(
+  'the study $name has a question and a lesson, and takes less than ten minutes',
+  { tags: 'long' },
+  (study) => {
+    const { question, estimatedSeconds, load } = planStudy(study, { overrides: [], command: '' }).plan;
+    expect([question, load?.file]).toEqual([expect.stringMatching(/\?$/), expect.stringMatching(/^# /)]);
+    expect(estimatedSeconds).toBeLessThan(600);
+  },
+);
 
 it('compares session timeouts with three brokers, because a single one has no failover', () => {
   const [question] = plan('rate: 5\nquestions:\n  failover:\n    session-timeout: [3s, 9s]').questions;

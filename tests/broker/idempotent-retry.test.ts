@@ -1,3 +1,4 @@
+// @module-tag long
 import { createClient, type KafkaClient, type Producer, type ProducerOptions } from '@seatlog/kafka-client';
 import { dumpLog } from '@seatlog/load-tests/testing';
 import { type ClusterNode, nodeEndpoint, until } from '@seatlog/local-stack';
@@ -94,7 +95,6 @@ describe('a retry after a lost acknowledgement', () => {
   });
 
   it('F29: returns the original offset after a restart of all replicas', {
-    tags: 'long',
     timeout: TEST_TIMEOUT_MS,
   }, async () => {
     const topic = 'started-again';

@@ -69,7 +69,7 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
   });
 
   for (const compression of codecs) {
-    it(`K14: writes and reads ${compression}`, longUnless(compression === codecs.at(-1)), async () => {
+    it(`K14: writes and reads ${compression}`, longUnless(script === 'kafkajs.ts'), async () => {
       checkOutcome(await runClientScenario(script, { ...scenario(compression), compression }));
     });
   }

@@ -137,7 +137,9 @@ describe('with a database', () => {
     return { database, cluster, client, outbox, registry, put, relayUntil };
   }
 
-  it('T21: publishes other messages while any number of sends to a missing topic hang, and claims only some of those', async () => {
+  it('T21: publishes other messages while any number of sends to a missing topic hang, and claims only some of those', {
+    tags: 'long',
+  }, async () => {
     await using resources = new AsyncDisposableStack();
     const { database, cluster, put, relayUntil } = await start(resources, 3_600_000);
     await put('missing', ...Array.from({ length: 50 }, (_, key) => String(key)));

@@ -1,3 +1,4 @@
+// @module-tag long
 /** Faults that need exact timing. Processes are paused, emptied, disconnected or stopped at a certain point. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -87,10 +88,7 @@ describe('F60: Redis restarts without its data', () => {
     },
   );
 
-  it('a retry returns the existing order, and a request for other seats does not change it', {
-    ...TEST_OPTIONS,
-    tags: 'long',
-  }, async () => {
+  it('a retry returns the existing order, and a request for other seats does not change it', TEST_OPTIONS, async () => {
     const shop = await Shop.open(stack);
     const [ann, eve] = [await shop.buy('ann', [1, 2]), await shop.buy('eve', [4])];
     for (const order of [ann, eve]) expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');
@@ -212,7 +210,7 @@ describe('F66: two relays at the same time', () => {
   );
 });
 
-describe('F67: PostgreSQL', { tags: 'long' }, () => {
+describe('F67: PostgreSQL', () => {
   it(
     'closes all sessions during a sale: all processes keep running, and no order is lost or duplicated',
     TEST_OPTIONS,
@@ -238,7 +236,7 @@ describe('F67: PostgreSQL', { tags: 'long' }, () => {
   );
 });
 
-describe('F71: SIGTERM under load', { tags: 'long' }, () => {
+describe('F71: SIGTERM under load', () => {
   it('all processes exit with code 0, and the sale loses no order', TEST_OPTIONS, async () => {
     const sale = await startSale(71);
     const abortReason = () => (sale.isFinished ? 'the sale is over' : null);
@@ -263,47 +261,48 @@ describe('F71: SIGTERM under load', { tags: 'long' }, () => {
 });
 
 describe('E25: a season gets new prices', () => {
-  it('orders are confirmed while the command waits for a lock, is frozen with its seats locked, and is killed', {
-    ...TEST_OPTIONS,
-    tags: 'long',
-  }, async () => {
-    const [first, second] = [await Shop.open(stack), await Shop.open(stack)];
-    const folder = folderOfTest();
-    for (const [index, { eventId: id }] of [first, second].entries()) {
-      const sections = ['A', 'B'].map((name) => ({ name, rows: 10, seats: 20, price: 55 }));
-      const settings = { id, name: id, timeZone: 'UTC', startsAt: '2999-04-05 19:30', currency: 'EUR', test: true };
-      writeFileSync(join(folder, `${index}.yaml`), JSON.stringify({ ...settings, sections }));
-    }
-    vi.stubEnv('DATABASE_URL', stack.endpoints.databaseUrl);
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const apply = () => new Command('apps/cli/src/main.ts', ['events', 'apply', folder]);
-    const sell = async (seat: number): Promise<void> => {
-      const isConfirmed = `SELECT count(*) FROM orders WHERE id = $1 AND status = 'CONFIRMED'`;
-      for (const shop of [second, first]) {
-        const { orderId } = await shop.buy(`buyer-${seat}`, [seat]);
-        await until('a confirmation', async () => (await stack.queryNumber(isConfirmed, [orderId])) === 1, {
-          timeoutMs: 60_000,
-        });
+  it(
+    'orders are confirmed while the command waits for a lock, is frozen with its seats locked, and is killed',
+    TEST_OPTIONS,
+    async () => {
+      const [first, second] = [await Shop.open(stack), await Shop.open(stack)];
+      const folder = folderOfTest();
+      for (const [index, { eventId: id }] of [first, second].entries()) {
+        const sections = ['A', 'B'].map((name) => ({ name, rows: 10, seats: 20, price: 55 }));
+        const settings = { id, name: id, timeZone: 'UTC', startsAt: '2999-04-05 19:30', currency: 'EUR', test: true };
+        writeFileSync(join(folder, `${index}.yaml`), JSON.stringify({ ...settings, sections }));
       }
-    };
-    // The command has written the seats of the second event when it needs this row.
-    const hall = await lockRows('SELECT FROM packed_halls WHERE event_id = $1 FOR UPDATE', [second.eventId]);
-    const command = apply();
-    onTestFinished(() => command.kill('SIGKILL'));
-    await waitUntilBlocked('seatlog-cli');
-    await sell(1);
-    await waitUntilBlocked('seatlog-cli');
-    command.kill('SIGSTOP');
-    await unlock(hall);
-    await sell(2);
-    command.kill('SIGKILL');
+      vi.stubEnv('DATABASE_URL', stack.endpoints.databaseUrl);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const apply = () => new Command('apps/cli/src/main.ts', ['events', 'apply', folder]);
+      const sell = async (seat: number): Promise<void> => {
+        const isConfirmed = `SELECT count(*) FROM orders WHERE id = $1 AND status = 'CONFIRMED'`;
+        for (const shop of [second, first]) {
+          const { orderId } = await shop.buy(`buyer-${seat}`, [seat]);
+          await until('a confirmation', async () => (await stack.queryNumber(isConfirmed, [orderId])) === 1, {
+            timeoutMs: 60_000,
+          });
+        }
+      };
+      // The command has written the seats of the second event when it needs this row.
+      const hall = await lockRows('SELECT FROM packed_halls WHERE event_id = $1 FOR UPDATE', [second.eventId]);
+      const command = apply();
+      onTestFinished(() => command.kill('SIGKILL'));
+      await waitUntilBlocked('seatlog-cli');
+      await sell(1);
+      await waitUntilBlocked('seatlog-cli');
+      command.kill('SIGSTOP');
+      await unlock(hall);
+      await sell(2);
+      command.kill('SIGKILL');
 
-    const again = apply();
-    expect(await again.exited).toMatchObject({ code: 0 });
-    expect(again.output).toMatch(new RegExp(`${first.eventId}: unchanged.*${second.eventId}: changed`, 's'));
-    await sell(3);
-    await expectNoViolations({ journal: [...first.journal, ...second.journal] });
-  });
+      const again = apply();
+      expect(await again.exited).toMatchObject({ code: 0 });
+      expect(again.output).toMatch(new RegExp(`${first.eventId}: unchanged.*${second.eventId}: changed`, 's'));
+      await sell(3);
+      await expectNoViolations({ journal: [...first.journal, ...second.journal] });
+    },
+  );
 });
 
 // These damage the shop on purpose, so no test with an audit can follow them.
@@ -313,24 +312,25 @@ describe('negative controls', () => {
     return [...new Set(violations.map(({ rule }) => rule))].toSorted();
   };
 
-  it('without acknowledgements, accepted orders are lost with the broker, and the audit reports them', {
-    ...TEST_OPTIONS,
-    tags: 'long',
-  }, async () => {
-    const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
-      PRODUCER_ACKS: '0',
-      TOKEN_SECRET: 'another secret of 32 characters or more',
-    });
-    const shop = await Shop.open(stack, apiWithoutAcks.url);
-    expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
-    pause('broker-1');
-    await shop.buy('bob', [2, 3]);
-    await killAndRestart('broker');
-    expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
-    await apiWithoutAcks.stop();
-  });
+  it(
+    'without acknowledgements, accepted orders are lost with the broker, and the audit reports them',
+    TEST_OPTIONS,
+    async () => {
+      const apiWithoutAcks = await stack.startAnother('booking-api', 'booking-api-careless', {
+        PRODUCER_ACKS: '0',
+        TOKEN_SECRET: 'another secret of 32 characters or more',
+      });
+      const shop = await Shop.open(stack, apiWithoutAcks.url);
+      expect(await shop.waitForOutcome(await shop.buy('ann', [1]))).toBe('CONFIRMED');
+      pause('broker-1');
+      await shop.buy('bob', [2, 3]);
+      await killAndRestart('broker');
+      expect(await findViolatedRules(shop)).toEqual(['accepted-lost', 'accepted-not-in-log']);
+      await apiWithoutAcks.stop();
+    },
+  );
 
-  it('the audit reports a deleted row and a seat that was sold twice', { ...TEST_OPTIONS, tags: 'long' }, async () => {
+  it('the audit reports a deleted row and a seat that was sold twice', TEST_OPTIONS, async () => {
     const shop = await Shop.open(stack);
     for (const order of [await shop.buy('ann', [1]), await shop.buy('bob', [2])]) {
       expect(await shop.waitForOutcome(order)).toBe('CONFIRMED');

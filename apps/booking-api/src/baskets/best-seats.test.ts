@@ -35,7 +35,9 @@ async function best(buyer: string, payload: object, { app } = apis[0]) {
   return { ...basket, code: null, seats: basket.seats.map(({ seatId }) => seatId) };
 }
 
-it('E6: 500 buyers at the same moment get 500 different pairs from two instances, without a refusal', async () => {
+it('E6: 500 buyers at the same moment get 500 different pairs from two instances, without a refusal', {
+  tags: 'long',
+}, async () => {
   await putOnSale(hallOf(25, 40));
   const buyers = Array.from({ length: 500 }, (_, index) => best(`buyer-${index}`, { count: 2 }, apis[index % 2]));
   const baskets = await Promise.all(buyers);

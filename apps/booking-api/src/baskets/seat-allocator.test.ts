@@ -88,7 +88,9 @@ it.each([
   expect(lostRaces).toBeLessThan(250);
 });
 
-it('E6: in a quiet shop, three instances give each buyer the same seats as a single one', async () => {
+it('E6: in a quiet shop, three instances give each buyer the same seats as a single one', {
+  tags: 'long',
+}, async () => {
   const { lostRaces, seatIds } = await sell(3, 1);
   expect(lostRaces).toBeGreaterThan(0);
   expect(seatIds).toEqual((await sell(1, 1)).seatIds);

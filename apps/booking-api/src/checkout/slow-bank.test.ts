@@ -1,3 +1,4 @@
+// @module-tag long
 /** Two instances of the API, whose requests wait 30 ms for a provider with single-use tokens and a search that lags. */
 import { randomUUID } from 'node:crypto';
 import { StoredServerError } from '@seatlog/payments';

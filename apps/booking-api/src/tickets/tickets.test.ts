@@ -74,7 +74,9 @@ it('adds the tickets to the status on request, with a name that is only in Redis
   expect(await ticketsOf(order)).toMatchObject({ name: null });
 });
 
-it('shows the new tickets of a crowd without names while Redis stalls, and does not ask again for each', async () => {
+it('shows the new tickets of a crowd without names while Redis stalls, and does not ask again for each', {
+  tags: 'long',
+}, async () => {
   const orders = Array.from({ length: 20 }, (_, n) => orderOf(`fan-${n}`, Date.now() * 1000, nextSeat++));
   await stored.apply(...orders.flatMap((order) => created(order)));
   using _pressure = vi.spyOn(Gates.prototype, 'isUnderPressure', 'get').mockReturnValue(true);

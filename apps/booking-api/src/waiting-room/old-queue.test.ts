@@ -15,7 +15,9 @@ const send = async ({ app }: ApiFixture, buyer: string, method: 'PUT' | 'DELETE'
   app.inject({ method, url: `/waiting-room/${EVENT}/place`, headers: sessionHeader(buyer) });
 const join = async (api: ApiFixture, buyer: string) => (await send(api, buyer, 'PUT')).json();
 
-it('Q12: keeps a setting of weeks ago and every place, also when it is lifted, and deletes only closed queues', async () => {
+it('Q12: keeps a setting of weeks ago and every place, also when it is lifted, and deletes only closed queues', {
+  tags: 'long',
+}, async () => {
   await using cluster = await createTestCluster({ listen: true, topics: [{ name: waitingRoom.name, partitions: 1 }] });
   const BROKERS = cluster.bootstrapServers;
   await using client = createClient({ brokers: BROKERS });

@@ -127,7 +127,7 @@ it('L16: lets a visitor of the shop choose seats while a slow count delays the f
   await expect.poll(() => join(api, 'ann')).toMatchObject({ state: 'admitted', number: 1 });
 });
 
-it('Q9: neither counts nor places crawlers and link previews', async () => {
+it('Q9: neither counts nor places crawlers and link previews', { tags: 'long' }, async () => {
   const { api, open } = await startWithPages();
   const crawlers = ['Twitterbot/1.0', 'WhatsApp/2.23.20.0', 'facebookexternalhit/1.1', 'Slackbot-LinkExpanding 1.0'];
   const openAs = (agent: string) => open(agent, undefined, { 'user-agent': agent });
@@ -143,7 +143,9 @@ it('Q9: gives a crowd at the start page the small page, before any event has a q
   expect([await open('ann', '/'), await open('bob', '/')]).toMatchObject(['shop', { events: [{ hasQueue: false }] }]);
 });
 
-it('T20, T21: opens and admits although the queue of another event always fails, and a record is invalid', async () => {
+it('T20, T21: opens and admits although the queue of another event always fails, and a record is invalid', {
+  tags: 'long',
+}, async () => {
   const api = await startApi();
   await using client = createClient({ brokers });
   await client.producer().send({ topic: waitingRoom.name, key: EVENT, value: 'invalid' });
@@ -157,7 +159,9 @@ it('T20, T21: opens and admits although the queue of another event always fails,
   expect(failed.mock.calls.map(([cause]) => cause)).toContainEqual(expect.stringContaining('the queue of bad'));
 });
 
-it('L16: places the visitors of all processes ahead of those who come after the queue has opened', async () => {
+it('L16: places the visitors of all processes ahead of those who come after the queue has opened', {
+  tags: 'long',
+}, async () => {
   const [first, second] = [await startApi(), await startApi()];
   expect(await join(second, 'ann')).toMatchObject({ state: 'not-needed' });
   await join(first, 'bob');
@@ -189,7 +193,9 @@ it('Q3, Q4, Q6: shares places between processes, and sells once to a buyer who o
   await turnOf(first, 'cy');
 });
 
-it('Q4, F60: keeps the place after a declined card, and for its order after a failure and the loss of Redis', async () => {
+it('Q4, F60: keeps the place after a declined card, and for its order after a failure and the loss of Redis', {
+  tags: 'long',
+}, async () => {
   const api = await startApi();
   await openQueue(api);
   await turnOf(api, 'ann');
@@ -201,23 +207,27 @@ it('Q4, F60: keeps the place after a declined card, and for its order after a fa
   expect((await reserve(api.app)).status).toBe(202);
 });
 
-it.each([1, 2])('T14: starts on a topic that has grown, and whose records before %i are deleted', async (offset) => {
-  await using client = createClient({ brokers });
-  const [producer, admin] = [client.producer(), client.admin()];
-  const fields = { eventId: EVENT, queueId: 1, at: 1 };
-  const record = { topic: waitingRoom, key: EVENT };
-  await producer.send({ ...record, value: { type: 'Opened', ...fields, draw: null } });
-  await producer.send({ ...record, value: { type: 'Joined', ...fields, sessionId: 'bob' } });
-  await admin.deleteRecords([{ topic: waitingRoom.name, partition: 0, offset }]);
-  await admin.createPartitions({ [waitingRoom.name]: 12 });
-  const api = await startApi();
-  expect(await phaseOf(api)).toBe('off');
-  await openQueue(api);
-  await turnOf(api, 'ann');
-  expect((await reserve(api.app)).status).toBe(202);
-});
+it.each([1, 2])(
+  'T14: starts on a topic that has grown, and whose records before %i are deleted',
+  { tags: 'long' },
+  async (offset) => {
+    await using client = createClient({ brokers });
+    const [producer, admin] = [client.producer(), client.admin()];
+    const fields = { eventId: EVENT, queueId: 1, at: 1 };
+    const record = { topic: waitingRoom, key: EVENT };
+    await producer.send({ ...record, value: { type: 'Opened', ...fields, draw: null } });
+    await producer.send({ ...record, value: { type: 'Joined', ...fields, sessionId: 'bob' } });
+    await admin.deleteRecords([{ topic: waitingRoom.name, partition: 0, offset }]);
+    await admin.createPartitions({ [waitingRoom.name]: 12 });
+    const api = await startApi();
+    expect(await phaseOf(api)).toBe('off');
+    await openQueue(api);
+    await turnOf(api, 'ann');
+    expect((await reserve(api.app)).status).toBe(202);
+  },
+);
 
-it('Q5: admits nobody until the worker has caught up', async () => {
+it('Q5: admits nobody until the worker has caught up', { tags: 'long' }, async () => {
   let drainMs = 5000;
   const api = await startApi({ estimatedDrainMs: () => drainMs });
   await openQueue(api);
@@ -226,7 +236,9 @@ it('Q5: admits nobody until the worker has caught up', async () => {
   await turnOf(api, 'ann');
 });
 
-it('T8: reads the reports of closed pages that release 0.7.0 has stored, and keeps the basket', async () => {
+it('T8: reads the reports of closed pages that release 0.7.0 has stored, and keeps the basket', {
+  tags: 'long',
+}, async () => {
   const api = await startApi();
   await openQueue(api);
   await turnOf(api, 'ann');
@@ -240,7 +252,9 @@ it('T8: reads the reports of closed pages that release 0.7.0 has stored, and kee
   expect((await api.app.inject(request)).json()).toMatchObject({ seats: [{ seatId: seat(1) }] });
 });
 
-it('Q12: pauses admission for the operator, also without a crowd, and a new process knows the pause and the limit', async () => {
+it('Q12: pauses admission for the operator, also without a crowd, and a new process knows the pause and the limit', {
+  tags: 'long',
+}, async () => {
   const secret = 'operator'.repeat(4);
   const configuration = { OPERATOR_SECRET: secret, WAITING_ROOM_MAX_PACE: 50 };
   const control = async ({ app }: ApiFixture, payload: object, bearer = secret) => {
@@ -260,7 +274,9 @@ it('Q12: pauses admission for the operator, also without a crowd, and a new proc
   await turnOf(first, 'ann');
 });
 
-it('L18: admits at the configured pace, at that of the console, or at that of slow workers, and says which', async () => {
+it('L18: admits at the configured pace, at that of the console, or at that of slow workers, and says which', {
+  tags: 'long',
+}, async () => {
   const OPERATOR_SECRET = 'operator'.repeat(4);
   const api = await startApi({
     configuration: { OPERATOR_SECRET, WAITING_ROOM_PACE: 2, WAITING_ROOM_MAX_SHOPPERS: 9 },
@@ -285,7 +301,9 @@ function startSaleIn(api: ApiFixture, ms: number) {
   return api.catalogue.refresh();
 }
 
-it('Q12, Q13: keeps a pause from weeks ahead through three starts, each of which has a queue of its own', async () => {
+it('Q12, Q13: keeps a pause from weeks ahead through three starts, each of which has a queue of its own', {
+  tags: 'long',
+}, async () => {
   const OPERATOR_SECRET = 'operator'.repeat(4);
   const api = await startApi({ configuration: { OPERATOR_SECRET, WAITING_ROOM_THRESHOLD: 500 } });
   const admission = { url: `/events/${EVENT}/admission`, headers: { authorization: `Bearer ${OPERATOR_SECRET}` } };
@@ -331,7 +349,7 @@ it('Q2, Q14: gives each date of a tour its draw, although none has a crowd of it
   await expect.poll(() => joinDate('second', 'bob')).toMatchObject({ state: 'in-draw' });
 });
 
-it('Q14: gives a date its draw at a process that has seen none of the crowd', async () => {
+it('Q14: gives a date its draw at a process that has seen none of the crowd', { tags: 'long' }, async () => {
   const [first, second] = [await startApi(), await startApi()];
   const startsAt = Date.now() + 600_000;
   const joinAtFirst = await addDates(first, startsAt);
@@ -340,7 +358,9 @@ it('Q14: gives a date its draw at a process that has seen none of the crowd', as
   await expect.poll(() => joinAtSecond('third', 'cy')).toMatchObject({ state: 'in-draw' });
 });
 
-it('Q12, Q14: pauses all events with one request, and a new process knows the pause and the pace of the shop', async () => {
+it('Q12, Q14: pauses all events with one request, and a new process knows the pause and the pace of the shop', {
+  tags: 'long',
+}, async () => {
   const configuration = {
     OPERATOR_SECRET: 'operator'.repeat(4),
     WAITING_ROOM_THRESHOLD: 500,

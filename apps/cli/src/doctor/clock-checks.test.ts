@@ -16,7 +16,7 @@ it.each([
   expect(compareClocks(clocks).map(({ status, message }) => `${status}: ${message}`)).toEqual(expected);
 });
 
-it('T34: doctor reads the clocks of the stores and the brokers', async () => {
+it('T34: doctor reads the clocks of the stores and the brokers', { tags: 'long' }, async () => {
   const { cluster, run } = await withBroker();
   await using stored = await databaseFixture();
   await using services = await testServices();

@@ -105,7 +105,9 @@ describe('consume', () => {
     expect(await ok('consume seats -o -5 -e -G readers')).toBe('a\nb\nc\naborted\n');
   });
 
-  it('starts a partition without an offset at its end, and continues there in the next run', async () => {
+  it('starts a partition without an offset at its end, and continues there in the next run', {
+    tags: 'long',
+  }, async () => {
     const { cluster, ok, run } = await withBroker();
     await using client = createClient(cluster.clientOptions);
     await ok('topics create other');

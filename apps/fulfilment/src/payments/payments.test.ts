@@ -1,3 +1,4 @@
+// @module-tag long
 /** Fulfilment with a real database, a broker and the simulated provider. The test is the worker and the relay. */
 import { randomUUID } from 'node:crypto';
 import { ConsoleLogger } from '@nestjs/common';

@@ -84,7 +84,7 @@ it('a snapshot and the changes after it equal the later snapshot', async () => {
 it.each([
   [20, 25_000],
   [90, 100_000],
-])('has a small snapshot for %d,000 seats', (sections, maxBytes) => {
+])('has a small snapshot for %d,000 seats', { tags: 'long' }, (sections, maxBytes) => {
   const places = Array.from(
     { length: 1000 },
     (_, index) => [String(1 + Math.floor(index / 40)), 1 + (index % 40)] as const,

@@ -71,7 +71,7 @@ async function read(): Promise<Map<string, SeatState>[]> {
 }
 const readStates = async () => Object.fromEntries((await read()).flatMap((states) => [...states]));
 
-it('T11: a publisher that has lost its partitions cannot overwrite a newer state', async () => {
+it('T11: a publisher that has lost its partitions cannot overwrite a newer state', { tags: 'long' }, async () => {
   const orderId = orderIdOf({ sessionId: 'ann', eventId: 'gala', idempotencyKey: '1' });
   const order = {
     orderId,
@@ -108,7 +108,7 @@ it('T11: a publisher that has lost its partitions cannot overwrite a newer state
   expect(await readStates()).toEqual({ [SEAT]: stateAt(2) });
 });
 
-it('T16: follows a slow worker, without waiting for the rest of a poll', async () => {
+it('T16: follows a slow worker, without waiting for the rest of a poll', { tags: 'long' }, async () => {
   const partition = { topic: reservationEvents.name, partition: 0 };
   await client.producer().sendAll(partition.topic, [{ value: 'one' }, { value: 'two' }, { value: 'three' }]);
   startPublisher(async () => stateAt(1));

@@ -228,7 +228,7 @@ describe('the application', () => {
     expect(await committedOffsets()).toEqual([null, null]);
   });
 
-  it('continues however often the group has gone on without it', async () => {
+  it('continues however often the group has gone on without it', { tags: 'long' }, async () => {
     class Service {
       @KafkaHandler({ topic: jobs, onFailure: 'crash' })
       process() {}
@@ -241,7 +241,7 @@ describe('the application', () => {
     expect(fatal).toEqual([]);
   });
 
-  it('ends if its consumer fails repeatedly', async () => {
+  it('ends if its consumer fails repeatedly', { tags: 'long' }, async () => {
     class Service {
       @KafkaHandler({ topic: jobs, onFailure: 'crash' })
       process() {}

@@ -48,7 +48,7 @@ it('replicates again after a hold, and hides replication from hooks', async () =
   await cluster.waitFor(client.close());
 });
 
-it('fails over for a client on sockets, in real time', async () => {
+it('fails over for a client on sockets, in real time', { tags: 'long' }, async () => {
   await using cluster = await createTestCluster({ brokers: 3, listen: true, topics });
   const producer = new Kafka({ brokers: cluster.bootstrapServers.split(','), logLevel: logLevel.NOTHING }).producer();
   await cluster.killLeader('orders');

@@ -1,3 +1,4 @@
+// @module-tag long
 import path from 'node:path';
 import { declaredDetails } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';

@@ -114,7 +114,7 @@ describe('an event file', () => {
     expect(problems[0]).toMatch(/^gala.yaml, line 7: /);
   });
 
-  it('has at most 200,000 seats, and a plan of at most 50 MiB', () => {
+  it('has at most 200,000 seats, and a plan of at most 50 MiB', { tags: 'long' }, () => {
     const standing = (capacity: number) =>
       `${HEAD}${STALLS}standing: [{ name: Floor, capacity: ${capacity}, price: 1 }]`;
     expect(parseTexts(standing(199_988)).hall.seats).toHaveLength(200_000);

@@ -1,8 +1,9 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { primariesOf } from './redis-connection.ts';
 import {
   acquired,
+  describeTopologies,
   EVENT,
   OTHER_SEAT,
   requestOf,
@@ -10,11 +11,10 @@ import {
   seatLockFixture,
   THIRD_SEAT,
   until,
-  topologies,
 } from './testing/seat-lock-fixture.ts';
 import { salesOf } from './testing.ts';
 
-describe.each(topologies)('acquiring seats (%s)', (topology) => {
+describeTopologies('acquiring seats', { clusterTags: 'long' }, (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 

@@ -1,3 +1,4 @@
+// @module-tag long
 import * as fc from 'fast-check';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { Redis } from 'ioredis';
@@ -36,9 +37,7 @@ describe.each(topologies)(
       for (const step of taken) expect(await model.take(step)).toEqual([]);
     });
 
-    it('T8: every seat belongs to the buyer who held it first, until it is released, expired or cancelled', {
-      tags: topology === 'cluster' ? ['long'] : [],
-    }, async () => {
+    it('T8: every seat belongs to the buyer who held it first, until it is released, expired or cancelled', async () => {
       await fc.assert(sale, { numRuns: 100 });
     });
 

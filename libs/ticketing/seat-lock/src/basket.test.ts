@@ -3,6 +3,7 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   acquired,
+  describeTopologies,
   EVENT,
   OTHER_SEAT,
   requestOf,
@@ -10,7 +11,6 @@ import {
   seatIds,
   seatLockFixture,
   THIRD_SEAT,
-  topologies,
   until,
 } from './testing/seat-lock-fixture.ts';
 import { basketKey, seatKey } from './keys.ts';
@@ -202,7 +202,7 @@ describe('baskets', () => {
   });
 });
 
-describe.each(topologies)('maxHoldMs (%s)', (topology) => {
+describeTopologies('maxHoldMs', { clusterTags: 'long' }, (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   const put = async (sessionId: string, seats: string[], maxHoldMs: number, token?: string) =>
     (await fixture.lock.putBasket({ eventId: EVENT, sessionId, seatIds: seats, maxHoldMs, token })) as HeldBasket;

@@ -1,7 +1,8 @@
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, expect, it } from 'vitest';
 import {
   acquired,
+  describeTopologies,
   EVENT,
   LAST_SEAT,
   OTHER_SEAT,
@@ -10,14 +11,13 @@ import {
   seatIds,
   seatLockFixture,
   THIRD_SEAT,
-  topologies,
 } from './testing/seat-lock-fixture.ts';
 import type { SeatLock } from './seat-lock.ts';
 import type { LimitedHolder } from './types.ts';
 
 const address = (maxSeats: number): LimitedHolder => ({ type: 'address', id: '192.0.2.1', maxSeats });
 
-describe.each(topologies)('limits on seats (%s)', (topology) => {
+describeTopologies('limits on seats', { clusterTags: 'long' }, (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   let lock: SeatLock;
   beforeAll(async () => {

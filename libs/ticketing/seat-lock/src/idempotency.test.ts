@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { encodeAcceptance, eventIdOf, signStatusToken } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { requestKey, seatKey, tagOf } from './keys.ts';
 import {
   acquired,
+  describeTopologies,
   OTHER_SEAT,
   requestOf,
   SEAT,
   seatLockFixture,
   THIRD_SEAT,
   until,
-  topologies,
 } from './testing/seat-lock-fixture.ts';
 
-describe.each(topologies)('idempotency key (%s)', (topology) => {
+describeTopologies('idempotency key', { clusterTags: 'long' }, (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 

@@ -1,16 +1,16 @@
 import { reservationIdOf, type ReservationStatus, type ReservedSeat } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { epochsKey, LOADED_FIELD, seatKey, tagOf } from './keys.ts';
 import {
   acquired,
+  describeTopologies,
   EVENT,
   OTHER_SEAT,
   requestOf,
   SEAT,
   seatIds,
   seatLockFixture,
-  topologies,
 } from './testing/seat-lock-fixture.ts';
 import type { Attempt } from './types.ts';
 import { salesOf } from './testing.ts';
@@ -23,7 +23,7 @@ const soldTo = (attempt: Attempt): ReservedSeat[] =>
     epoch,
   }));
 
-describe.each(topologies)('reconciling with the database (%s)', (topology) => {
+describeTopologies('reconciling with the database', { clusterTags: 'long' }, (topology) => {
   const fixture = fixtureOfSuite(() => seatLockFixture(topology));
   beforeEach(() => fixture.reset());
 

@@ -163,7 +163,9 @@ describe('reads', () => {
     expect(third.records[0]?.buffer).not.toBe(buffer);
   });
 
-  it('K3, K7: return the same from memory and from files, for any offset, limit and bound', async () => {
+  it('K3, K7: return the same from memory and from files, for any offset, limit and bound', {
+    tags: 'long',
+  }, async () => {
     const sizes = fc.array(fc.tuple(fc.integer({ min: 61, max: 9000 }), fc.integer({ min: 1, max: 5 })), {
       minLength: 1,
       maxLength: 40,

@@ -74,7 +74,7 @@ describe('PartitionTail', () => {
   it.each([
     ['small blocks', 3, batch(0)],
     ['blocks of another size', 1, new Uint8Array(700_000)],
-  ])('reuses memory after many partitions have left %s behind', (_, batches, content) => {
+  ])('reuses memory after many partitions have left %s behind', { tags: 'long' }, (_, batches, content) => {
     const { cache, append, write } = scenario(LIMIT_BYTES);
     const blocks = Array.from({ length: 400 }, () => new PartitionTail(cache, () => batches)).flatMap((tail) =>
       Array.from({ length: batches }, (_, offset) => {

@@ -12,7 +12,7 @@ const COORDINATOR = 3;
 const FIRST_SEED = Number(process.env['FAULT_SEED'] ?? 1);
 const SEEDS = [FIRST_SEED, FIRST_SEED + 1, FIRST_SEED + 2];
 
-it.each(SEEDS)('M3: each partition has one owner under the faults of seed %i', async (seed) => {
+it.each(SEEDS)('M3: each partition has one owner under the faults of seed %i', { tags: 'long' }, async (seed) => {
   expect(await simulate({ seed })).toMatchObject({ failure: null });
 });
 

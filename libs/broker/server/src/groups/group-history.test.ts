@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Groups on complete nodes that are killed, lose power, are paused and return, in a random order drawn from a seed
  * (F28). Acknowledged commits must be readable wherever the group is served. Writes are synced before they are

@@ -172,7 +172,7 @@ describe('a controller that stops', () => {
     expect(cluster.partition().partitionEpoch).toBe(partitionEpoch);
   });
 
-  it('F20: together with a partition leader: the next controller elects a new leader', async () => {
+  it('F20: together with a partition leader: the next controller elects a new leader', { tags: 'long' }, async () => {
     await using cluster = await new SeatsCluster({ voters: THREE_CONTROLLERS }).startAll();
     const { leader } = cluster.partition();
     const alive = brokersExcept(leader)[0] ?? -1;
@@ -181,7 +181,7 @@ describe('a controller that stops', () => {
     expect(brokersExcept(leader)).toContain(await cluster.nextLeader(leader));
   });
 
-  it('during an admin request: the request is executed when the controller is back', async () => {
+  it('during an admin request: the request is executed when the controller is back', { tags: 'long' }, async () => {
     await using cluster = await new SeatsCluster().startAll();
     cluster.kill(CONTROLLER);
     const created = cluster.createTopic(2, 'late', { partitions: 1, replicas: 3 });
@@ -190,7 +190,7 @@ describe('a controller that stops', () => {
     expect(await created).toBe(ErrorCode.NONE);
   });
 
-  it('for longer than the timeout of a request: REQUEST_TIMED_OUT', async () => {
+  it('for longer than the timeout of a request: REQUEST_TIMED_OUT', { tags: 'long' }, async () => {
     await using cluster = await new SeatsCluster().startAll();
     cluster.kill(CONTROLLER);
     expect(await cluster.createTopic(1, 'never')).toBe(ErrorCode.REQUEST_TIMED_OUT);

@@ -141,7 +141,7 @@ describe('a fetch with zero-copy', { tags: 'linux' }, () => {
   it.each([
     ['in the socket', 100_000],
     ['in the broker', 1_000_000],
-  ])('Z5: a truncation changes no byte of a response that still waits %s', async (where, size) => {
+  ])('Z5: a truncation changes no byte of a response that still waits %s', { tags: 'long' }, async (where, size) => {
     const topic = `truncated-${size}`;
     const { log, path } = await createLog(
       topic,

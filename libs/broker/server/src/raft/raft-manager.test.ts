@@ -116,7 +116,9 @@ describe('the only voter of a quorum', () => {
     }
   });
 
-  it('F26: survives a power failure at every write to the disk, across restarts and snapshots', () => {
+  it('F26: survives a power failure at every write to the disk, across restarts and snapshots', {
+    tags: 'long',
+  }, () => {
     const options = { bytesBetweenSnapshots: 1500 };
     /** Two runs that create topics. Records the acknowledged changes and the observed epochs, even if a run fails. */
     const scenario = (harness: QuorumHarness, responded: string[], epochs: number[]): void => {

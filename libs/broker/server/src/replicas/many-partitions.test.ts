@@ -1,3 +1,4 @@
+// @module-tag long
 import { apis } from '@seatlog/kafka-protocol';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { expect, it } from 'vitest';

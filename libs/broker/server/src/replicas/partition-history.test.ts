@@ -1,3 +1,4 @@
+// @module-tag long
 /**
  * Moves a partition while nodes are killed, lose power, pause and return in a random order from a seed (KIP-455, F20).
  * Each acknowledged record must be at its offset, once, on every replica. Writes are flushed before they are

@@ -45,23 +45,27 @@ describe('the topics of a metadata request', () => {
     expect(takeRequested(harness).creatable).toEqual(['t']);
   });
 
-  it.each(['group', 'assigned'])('include those of an idle consumer (%s) until it closes', async (type) => {
-    const harness = createHarness({ metadataMaxAgeMs: MINUTE_MS });
-    const { cluster, mockTime, client } = harness;
-    const consumer = client.consumer(type === 'group' ? { groupId: 'g', topics: ['t'] } : {});
-    if (type === 'assigned') consumer.assign([{ topic: 't', partition: 0 }]);
-    const running = consumer.run({ handler: () => {} });
-    await mockTime.advance(6 * MINUTE_MS);
-    expect(takeRequested(harness).creatable).toEqual(['t']);
-    cluster.topics.delete('t');
-    await mockTime.advance(1.5 * MINUTE_MS);
-    expect(takeRequested(harness)).toEqual({ named: ['t'], creatable: [] });
-    await mockTime.until(Promise.all([consumer.close(), running]));
-    await mockTime.advance(6 * MINUTE_MS);
-    takeRequested(harness);
-    await mockTime.advance(2 * MINUTE_MS);
-    expect(takeRequested(harness).named).toEqual([]);
-  });
+  it.each(['group', 'assigned'])(
+    'include those of an idle consumer (%s) until it closes',
+    { tags: 'long' },
+    async (type) => {
+      const harness = createHarness({ metadataMaxAgeMs: MINUTE_MS });
+      const { cluster, mockTime, client } = harness;
+      const consumer = client.consumer(type === 'group' ? { groupId: 'g', topics: ['t'] } : {});
+      if (type === 'assigned') consumer.assign([{ topic: 't', partition: 0 }]);
+      const running = consumer.run({ handler: () => {} });
+      await mockTime.advance(6 * MINUTE_MS);
+      expect(takeRequested(harness).creatable).toEqual(['t']);
+      cluster.topics.delete('t');
+      await mockTime.advance(1.5 * MINUTE_MS);
+      expect(takeRequested(harness)).toEqual({ named: ['t'], creatable: [] });
+      await mockTime.until(Promise.all([consumer.close(), running]));
+      await mockTime.advance(6 * MINUTE_MS);
+      takeRequested(harness);
+      await mockTime.advance(2 * MINUTE_MS);
+      expect(takeRequested(harness).named).toEqual([]);
+    },
+  );
 
   it('are not created for the admin client, or without allowAutoTopicCreation', async () => {
     const admin = createHarness();

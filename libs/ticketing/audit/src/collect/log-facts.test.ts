@@ -1,3 +1,4 @@
+// @module-tag long
 import { type ReservationEvent, refundEvents, reservationEvents } from '@seatlog/booking';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { type BrokerServer, startBroker } from '@seatlog/local-stack';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest';
 import { claimOutbox, deleteFromOutbox } from '../outbox/outbox.ts';
 import { created, databaseFixture, orderOf, slowDown } from '../testing/database-fixture.ts';

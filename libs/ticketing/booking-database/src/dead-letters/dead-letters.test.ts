@@ -128,7 +128,7 @@ describe('dead letters', () => {
     expect([await isParked('key-49'), await isParked('key-50')]).toEqual([true, false]);
   });
 
-  it('reads large values in short pages', async () => {
+  it('reads large values in short pages', { tags: 'long' }, async () => {
     await flood(0, Array<string>(6).fill('x'.repeat(1_000_000)));
     expect(await Array.fromAsync(readDeadLetterPages(fixture.database), ({ length }) => length)).toEqual([4, 2]);
   });

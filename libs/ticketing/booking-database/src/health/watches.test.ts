@@ -43,7 +43,7 @@ it('T18: services notice different secrets, but not the steps of a rotation', as
   await expect.poll(() => log.join()).toContain('signed with an earlier TOKEN_SECRET are refused');
 });
 
-it('F7: a service is alive but not ready while PostgreSQL cannot write a file', async () => {
+it('F7: a service is alive but not ready while PostgreSQL cannot write a file', { tags: 'long' }, async () => {
   const options = encodeURIComponent('-c search_path=public,pg_catalog');
   await using database = openDatabase({ url: `${stored.url}?options=${options}`, applicationName: 'test' });
   const [health, registry] = [new HealthRegistry(), new Registry()];

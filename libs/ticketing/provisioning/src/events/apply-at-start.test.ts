@@ -86,7 +86,7 @@ describe('E26: a start', () => {
       expect([await shown(), warnings]).toEqual([{ ...AS_CHANGED, name: 'Blues' }, []]);
     });
 
-    it('does not repeat an edit that was applied and then taken back', async () => {
+    it('does not repeat an edit that was applied and then taken back', { tags: 'long' }, async () => {
       await first();
       await apply(LATER);
       await apply();
@@ -176,7 +176,7 @@ describe('E26: a start', () => {
       },
     ],
     ['less standing room', { ...RICH, standing: [{ name: 'Floor', capacity: 2, price: 12 }] }],
-  ])('does to an untouched event what `events apply` does, for a file with %s', async (_, edited) => {
+  ])('does to an untouched event what `events apply` does, for a file with %s', { tags: 'long' }, async (_, edited) => {
     await start(RICH);
     for (const file of [edited, RICH]) {
       expect([(await start(file))?.outcome, warnings]).toEqual(['changed', []]);

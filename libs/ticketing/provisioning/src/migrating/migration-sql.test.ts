@@ -1,3 +1,4 @@
+// @module-tag long
 import { query } from '@seatlog/local-stack';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { testServices } from '@seatlog/test-services';
@@ -140,7 +141,7 @@ describe('statement_timeout', () => {
   it.for([
     ['can be lifted by a file', 'SET LOCAL statement_timeout = 0; SELECT pg_sleep(6);'],
     ['applies to each statement', 'SELECT pg_sleep(0.1);'.repeat(60)],
-  ])('of the session %s', { tags: 'long' }, async ([, sql]) => {
+  ])('of the session %s', async ([, sql]) => {
     const url = new URL(services.databaseUrl);
     url.searchParams.set('options', '-c statement_timeout=5000');
     expect(await atStart([`${sql} ${add(1)}`], url.href)).toEqual(['1']);

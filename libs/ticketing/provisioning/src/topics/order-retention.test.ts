@@ -32,7 +32,7 @@ it.each([
   ['of release 0.13.0 keep their records', topicsWith(null, null, null, YEAR), ['-1', '-1', '-1', '-1']],
   ["keep the operator's retention", topicsWith(WEEK, MONTH, null, MONTH), [WEEK, MONTH, '-1', MONTH]],
   ['keep a year that was set after the upgrade', topicsWith('-1', '-1', '-1', YEAR), ['-1', '-1', '-1', YEAR]],
-])('the topics %s', async (_, existing, expected) => {
+])('the topics %s', { tags: 'long' }, async (_, existing, expected) => {
   expect(await retentionsAfterStart(existing)).toEqual(expected);
 });
 

@@ -2,6 +2,7 @@
 import { orderIdOf, requestFingerprint } from '@seatlog/booking';
 import { startRedisCluster } from '@seatlog/local-stack';
 import { testRedis } from '@seatlog/test-services';
+import { describe } from 'vitest';
 import { connectRedis, primariesOf, type RedisClient } from '../redis-connection.ts';
 import { SeatLock, type SeatLockOptions } from '../seat-lock.ts';
 import type { AcquireRequest, Attempt } from '../types.ts';
@@ -13,6 +14,21 @@ export const seatIds = ['gala:A-1-1', 'gala:B-1-2', 'gala:B-1-3', 'gala:C-1-4'];
 export const [SEAT, OTHER_SEAT, THIRD_SEAT, LAST_SEAT] = seatIds as [string, string, string, string];
 
 export const topologies = ['single server', 'cluster'] as const;
+
+type Topology = (typeof topologies)[number];
+
+/** Defines a suite for each topology. A cluster takes seconds to start, so its suite has tags of its own. */
+export function describeTopologies(
+  name: string,
+  { clusterTags }: { readonly clusterTags: string },
+  define: (topology: Topology) => void,
+): void {
+  for (const topology of topologies) {
+    describe(`${name} (${topology})`, { tags: topology === 'cluster' ? clusterTags : [] }, () => {
+      define(topology);
+    });
+  }
+}
 
 type ConnectOptions = Partial<Pick<SeatLockOptions, 'lockTtlMs' | 'leaseMs' | 'basketHoldMs'>>;
 
@@ -28,9 +44,7 @@ export interface SeatLockFixture extends AsyncDisposable {
   connect(options?: ConnectOptions): Promise<SeatLock>;
 }
 
-export async function seatLockFixture(
-  topology: (typeof topologies)[number] = 'single server',
-): Promise<SeatLockFixture> {
+export async function seatLockFixture(topology: Topology = 'single server'): Promise<SeatLockFixture> {
   const services = topology === 'cluster' ? await startRedisCluster() : await testRedis();
   const url = 'url' in services ? services.url : services.redisUrl;
   const redis = await connectRedis({ url, clientName: 'test', commandTimeoutMs: 60_000 });

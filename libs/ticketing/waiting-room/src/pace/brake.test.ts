@@ -27,6 +27,7 @@ it.each([
   [240, null],
 ])(
   'L18: eight bad seconds after a draw cost under a minute, with %i s of shopping and the pace %s',
+  { tags: 'long' },
   (shoppingS, pace) => {
     expect(worstDelay({ shoppingS, pace, early: 1500 }, 'no API', 8, [30, 90, 180])).toBeLessThan(60);
   },

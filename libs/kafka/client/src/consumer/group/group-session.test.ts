@@ -111,7 +111,9 @@ describe('a member of a classic group', () => {
     ]);
   });
 
-  it('as the leader, rebalances when partitions or topics are added or deleted, and only then', async () => {
+  it('as the leader, rebalances when partitions or topics are added or deleted, and only then', {
+    tags: 'long',
+  }, async () => {
     const { cluster, start, after } = setUp({ topics: ['t', 'u'] });
     void start();
     expect(await after(25_000)).toEqual(['assigned 0']);
