@@ -11,6 +11,7 @@ import { type Fault, PARTITIONS, pick, type Profile, TOPIC, TRIMMED_PARTITION } 
 
 const TIMEOUT_MS = 1000;
 const MAX_STALL_MS = 1000;
+const MAX_LEADERSHIP_MS = 400;
 
 export class Nemesis {
   readonly corruption: Corruption;
@@ -126,11 +127,11 @@ export class Nemesis {
       'disk-error': () => this.#failDisk(victim, durationMs),
       corrupt: () => this.corruption.inject(victim),
       'clock-jump': () => this.#clocks.jump(id),
-      reassign: () => this.#reassign(broker),
-      'elect-preferred': () =>
-        this.#request(
-          cluster.send(broker, apis.electLeaders, 2, { electionType: 0, topicPartitions: null, timeoutMs: TIMEOUT_MS }),
-        ),
+      reassign: () => {
+        const replicas = this.#random.shuffled(brokers).slice(0, 2 + this.#random.below(2));
+        this.#request(this.#reassign(broker, [{ partitionIndex: pick(this.#random, PARTITIONS), replicas }]));
+      },
+      'move-leaders': () => this.#request(this.#moveLeaders(broker)),
       'change-min-isr': () => this.#changeMinIsr(broker),
       'delete-records': () => this.#deleteRecords(),
     };
@@ -165,10 +166,34 @@ export class Nemesis {
     this.#repairAfter(durationMs, () => (machine.fault = () => undefined));
   }
 
-  #reassign(broker: number): void {
-    const replicas = this.#random.shuffled(this.#profile.brokers).slice(0, 2 + this.#random.below(2));
-    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: pick(this.#random, PARTITIONS), replicas }] }];
-    this.#request(this.#cluster.send(broker, apis.alterPartitionReassignments, 0, { topics, timeoutMs: TIMEOUT_MS }));
+  #reassign(broker: number, partitions: readonly { partitionIndex: number; replicas: readonly number[] }[]) {
+    const topics = [{ name: TOPIC, partitions }];
+    return this.#cluster.send(broker, apis.alterPartitionReassignments, 0, { topics, timeoutMs: TIMEOUT_MS });
+  }
+
+  /** Elects several leaders in a row. If the brokers are cut off from each other, each keeps records that no other has. */
+  async #moveLeaders(broker: number): Promise<void> {
+    const { brokers } = this.#profile;
+    const { clock } = this.#cluster;
+    const moves = 1 + this.#random.below(5);
+    if (this.#random.oneIn(2)) for (const id of brokers) this.#cut(id, brokers, moves * MAX_LEADERSHIP_MS);
+    for (let count = 0; count < moves; count += 1) {
+      const partitions = (this.#checker.image.topics.get(TOPIC)?.partitions ?? []).map(
+        ({ index, replicas, leader }) => ({
+          partitionIndex: index,
+          replicas: this.#random
+            .shuffled(replicas)
+            .sort((one, other) => Number(one === leader) - Number(other === leader)),
+        }),
+      );
+      await this.#reassign(broker, partitions);
+      await this.#cluster.send(broker, apis.electLeaders, 2, {
+        electionType: 0,
+        topicPartitions: null,
+        timeoutMs: TIMEOUT_MS,
+      });
+      await new Promise<void>((resolve) => void clock.schedule(this.#random.below(MAX_LEADERSHIP_MS), resolve));
+    }
   }
 
   #changeMinIsr(broker: number): void {

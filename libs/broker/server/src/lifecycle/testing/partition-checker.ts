@@ -47,6 +47,8 @@ export class PartitionChecker {
   readonly #lastCommits = new Map<number, number>();
   readonly #leaders = new Map<number, number>();
   readonly #progress = new Map<number, Progress & { readonly replica: ReadablePartition }>();
+  /** The leader epoch at the last check, and the offset from which the appends in it are unchecked. */
+  readonly #appends = new WeakMap<ReadablePartition, readonly [number, number]>();
   /** By key: the offset of its last committed record. */
   readonly #latestOffsets = new Map<string, number>();
   /** By epoch and offset of a record: the epoch of the record before it. */
@@ -61,6 +63,7 @@ export class PartitionChecker {
 
   check(broker: number, replica: ReadablePartition): void {
     const { isLeader, highWatermark, log } = replica;
+    this.#checkAppend(broker, replica);
     // A replica gets new metadata before the checker does, which then checks it again.
     if (replica.partitionEpoch > this.image.partitionEpoch) return;
     if (isLeader) this.checkMaximalIsr();
@@ -133,6 +136,24 @@ export class PartitionChecker {
     } else if (!replicas.some(isCompacted)) {
       for (const log of logs) assert.deepEqual(log, logs[0], `the replicas are equal: ${this.name}`);
     }
+  }
+
+  /** R28: a follower appends only what its current leader has. */
+  #checkAppend(broker: number, replica: ReadablePartition): void {
+    const { leaderId, leaderEpoch, log } = replica;
+    const { logEndOffset, nextAppendOffset, latestLeaderEpoch } = log;
+    const [epochBefore, endBefore = 0] = this.#appends.get(replica) ?? [];
+    const checkedEnd = epochBefore === leaderEpoch ? Math.min(endBefore, nextAppendOffset) : nextAppendOffset;
+    this.#appends.set(replica, [leaderEpoch, Math.max(checkedEnd, logEndOffset)]);
+    if (leaderId === broker || logEndOffset <= checkedEnd || logEndOffset === log.logStartOffset) return;
+    const leader = this.#replica(leaderId);
+    if (leader?.leaderEpoch !== leaderEpoch || leader.logStartOffset >= logEndOffset || leader.log.failure !== null)
+      return;
+    const { epoch, endOffset } = leader.log.endOffsetForEpoch(latestLeaderEpoch);
+    if (epoch === latestLeaderEpoch && endOffset >= logEndOffset) return;
+    assert.fail(
+      `a follower appends only the records of its leader: ${this.name} on broker ${broker} in epoch ${leaderEpoch}`,
+    );
   }
 
   #checkProgress(broker: number, replica: ReadablePartition, before: Progress, where: string): void {

@@ -68,7 +68,8 @@ export class PeerNetwork {
     const splitter = new FrameSplitter((frame) => {
       const request = sent.shift() as SentRequest;
       request.check?.(frame);
-      if (this.#isUnreliable(request) && this.#random.oneIn(6)) return incoming.pass(0, end);
+      if (this.#isUnreliable(request) && this.#random.oneIn(request.name === apis.alterPartition.name ? 3 : 8))
+        return incoming.pass(0, end);
       const bytes = Buffer.concat([frame], SIZE_BYTES + frame.length).copyWithin(SIZE_BYTES, 0);
       bytes.writeInt32BE(frame.length);
       this.#maybeCorrupt(request, bytes.subarray(SIZE_BYTES));
@@ -105,7 +106,7 @@ export class PeerNetwork {
   }
 
   #isUnreliable({ name }: SentRequest): boolean {
-    return this.isFaulty && name === this.#profile.unreliableApi;
+    return this.isFaulty && this.#profile.unreliableApis.includes(name);
   }
 
   #delayOf(request: SentRequest): number {

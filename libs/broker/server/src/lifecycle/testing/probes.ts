@@ -6,8 +6,11 @@ import assert from 'node:assert/strict';
 import { type Api, apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
 import type { SeededRandom } from '@seatlog/runtime/testing';
+import { silentLogger } from '../../logger.ts';
+import type { PeerChannel } from '../../network/peer-channel.ts';
+import { peerChannel } from '../../network/peer-connections.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import type { MemoryCluster } from '../../testing/memory-cluster.ts';
+import { clientPort, type MemoryCluster } from '../../testing/memory-cluster.ts';
 import { GROUP } from './clients.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 import { PARTITIONS, pick, TOPIC } from './profile.ts';
@@ -16,7 +19,8 @@ const OWN_GROUP = 'probes';
 const [LATEST, EARLIEST] = [-1, -2];
 
 export class Probes {
-  readonly #cluster: MemoryCluster;
+  /** Not that of the operator, whose requests would wait behind a commit. */
+  readonly #channel: PeerChannel;
   readonly #checker: ClusterChecker;
   readonly #random: SeededRandom;
   readonly #producerIds = new Set<number>();
@@ -24,8 +28,15 @@ export class Probes {
   readonly #offsets = { sent: 0, acknowledged: -1 };
   #isBusy = false;
 
-  constructor(cluster: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
-    this.#cluster = cluster;
+  constructor({ network, clock }: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
+    this.#channel = peerChannel({
+      name: 'probes',
+      clientId: 'probes',
+      network,
+      clock,
+      timers: clock,
+      log: silentLogger,
+    });
     this.#checker = checker;
     this.#random = random;
   }
@@ -153,7 +164,12 @@ export class Probes {
     version: number,
     body: NoInfer<Request>,
   ): Promise<Response | undefined> {
-    return this.#cluster.send(broker, api, version, body).catch(() => undefined);
+    const peer = { id: broker, host: 'memory', port: clientPort(broker) };
+    return new Promise((resolve) =>
+      this.#channel.send(peer, api, version, body, { timeoutMs: 30_000 }, (outcome) =>
+        resolve(outcome.type === 'response' ? outcome.response : undefined),
+      ),
+    );
   }
 }
 

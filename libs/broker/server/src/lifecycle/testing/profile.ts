@@ -26,7 +26,7 @@ const FAULTS = [
   'corrupt',
   'clock-jump',
   'reassign',
-  'elect-preferred',
+  'move-leaders',
   'change-min-isr',
   'delete-records',
 ] as const;
@@ -35,8 +35,8 @@ export type Fault = (typeof FAULTS)[number];
 
 export interface NetworkProfile {
   readonly maxLatencyMs: number;
-  /** The name of an API whose messages often take up to `maxSlowMs`, and whose connections often break. */
-  readonly unreliableApi: string | null;
+  /** The names of the APIs whose messages often take up to `maxSlowMs`, and whose connections often break. */
+  readonly unreliableApis: readonly string[];
   readonly maxSlowMs: number;
   /** Whether bits flip in the records that followers fetch. */
   readonly corruptsRecords: boolean;
@@ -68,10 +68,9 @@ const COMBINED_VOTERS = [
   [1, 2, 3],
   [2, 3, 10],
 ];
-const UNRELIABLE_APIS = [
-  null,
+const PEER_APIS = [
   METADATA_FETCH,
-  ...[apis.fetch, apis.alterPartition, apis.alterPartition, apis.vote, apis.brokerHeartbeat].map(({ name }) => name),
+  ...[apis.fetch, apis.alterPartition, apis.vote, apis.brokerHeartbeat].map(({ name }) => name),
 ];
 
 export function pick<Item>(random: SeededRandom, items: readonly Item[]): Item {
@@ -116,7 +115,7 @@ export function drawProfile(random: SeededRandom): Profile {
     disturbsRequests: random.oneIn(2),
     network: {
       maxLatencyMs: pick(random, [0, 10, 40]),
-      unreliableApi: pick(random, UNRELIABLE_APIS),
+      unreliableApis: PEER_APIS.filter((name) => random.oneIn(name === apis.alterPartition.name ? 2 : 4)),
       maxSlowMs: pick(random, [300, 1500]),
       corruptsRecords: random.oneIn(5),
     },
