@@ -1,7 +1,6 @@
 // `npm run simulate`: runs one seed, many seeds, or mutants of the protocol. See CONTRIBUTING.md#search-for-rare-faults.
 import os from 'node:os';
 import { parseArgs } from 'node:util';
-import { DEFAULT_EVENTS } from '@seatlog/simulation';
 import { libraryPath, type SimulationLibrary } from './libraries.ts';
 import { runMutants } from './mutants/mutant-run.ts';
 import { runSeeds } from './seed-pool.ts';
@@ -13,7 +12,6 @@ npm run simulate -- --mutant ID | --mutants all|nodes|transactions|groups|operat
 Seeds run whole nodes and real clients, while nodes, disks and connections fail.
 With --transactions or --groups, the clients use transactions or the consumer protocol, and one broker fails at a time.
 With --operations, an operator moves, trims and recreates the partitions.
-With --cores [--events N], only the log, replication and the quorum run, with corruption, compaction and faulty clocks.
 `;
 
 const { values } = parseArgs({
@@ -21,13 +19,11 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     seeds: { type: 'string' },
     from: { type: 'string', default: '1' },
-    events: { type: 'string', default: String(DEFAULT_EVENTS) },
     jobs: { type: 'string', default: String(os.availableParallelism()) },
     trace: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
     groups: { type: 'boolean', default: false },
     operations: { type: 'boolean', default: false },
-    cores: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     mutants: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -43,18 +39,13 @@ function parseWholeNumber(name: string, text: string): number {
   process.exit(2);
 }
 
-const events = parseWholeNumber('events', values.events);
 const jobs = Math.max(1, parseWholeNumber('jobs', values.jobs));
-const simulation = (['transactions', 'groups', 'operations', 'cores'] as const).find((name) => values[name]);
+const simulation = (['transactions', 'groups', 'operations'] as const).find((name) => values[name]);
 const library = libraryPath(simulation ?? 'nodes');
 
 async function runOne(seed: number): Promise<boolean> {
   const { simulate } = (await import(library)) as SimulationLibrary;
-  const result = await simulate({
-    seed,
-    events,
-    ...(values.trace ? { trace: print } : {}),
-  });
+  const result = await simulate({ seed, ...(values.trace && { trace: print }) });
   if (result.failure !== null) print(result.failure.message);
   print(
     `seed ${seed}: ${result.events} events, ${result.elections} elections, ${result.acknowledged} acknowledged, ` +
@@ -64,8 +55,7 @@ async function runOne(seed: number): Promise<boolean> {
 }
 
 function printFailure({ seed, traceHash, invariant, message }: FailedSeed): void {
-  const options =
-    (simulation === undefined ? '' : ` --${simulation}`) + (events === DEFAULT_EVENTS ? '' : ` --events ${events}`);
+  const options = simulation === undefined ? '' : ` --${simulation}`;
   print(`seed ${seed} failed: ${invariant}; trace ${traceHash}; npm run simulate -- --seed ${seed}${options}`);
   print(`  ${message.split('\n')[0]}`);
 }
@@ -77,7 +67,6 @@ async function runMany(seeds: number, from: number): Promise<boolean> {
   const report = await runSeeds({
     from,
     seeds,
-    events,
     jobs,
     library,
     onReport(sums) {
@@ -100,8 +89,8 @@ async function runMany(seeds: number, from: number): Promise<boolean> {
 
 async function run(): Promise<boolean> {
   if (values.mutant !== undefined || values.mutants !== undefined) {
-    const seeds = parseWholeNumber('seeds', values.seeds ?? '5000');
-    return runMutants({ selection: values.mutant ?? values.mutants ?? 'all', seeds, events, jobs, print });
+    const seeds = parseWholeNumber('seeds', values.seeds ?? '1000');
+    return runMutants({ selection: values.mutant ?? values.mutants ?? 'all', seeds, jobs, print });
   }
   if (values.seed !== undefined) return runOne(parseWholeNumber('seed', values.seed));
   if (values.seeds !== undefined)

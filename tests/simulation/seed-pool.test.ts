@@ -17,7 +17,7 @@ describe('a worker in a seed that never ends', { tags: 'linux' }, () => {
     const simulate = `() => { process.getBuiltinModule('fs').writeFileSync(${marker}, ''); for (;;); }`;
     writeFileSync(library, `export const simulate = ${simulate};`);
     return {
-      options: { from: 1, seeds: 1, events: 1, jobs: 1, library },
+      options: { from: 1, seeds: 1, jobs: 1, library },
       started: () => until('the start of the seed', () => existsSync(`${library}.started`)),
       ended: () => until('the end of the worker', () => processesOf(library).length === 0),
     };

@@ -5,11 +5,10 @@ import type { FailedSeed, RangeReport, SeedRange } from './seed-worker.ts';
 export interface PoolOptions {
   readonly from: number;
   readonly seeds: number;
-  readonly events: number;
   readonly jobs: number;
   readonly untilFailure?: boolean;
-  /** Path of the library to test; default `@seatlog/simulation`. */
-  readonly library?: string;
+  /** Path of the simulation to run. */
+  readonly library: string;
   readonly onReport?: (sums: PoolReport) => void;
   /** Kills the workers. */
   readonly signal?: AbortSignal | undefined;
@@ -41,8 +40,7 @@ export async function runSeeds(options: PoolOptions): Promise<PoolReport> {
   const takeRange = (): SeedRange | null => {
     if (next >= end || (options.untilFailure === true && sums.failures.length > 0)) return null;
     const count = Math.min(SEEDS_PER_RANGE, end - next);
-    const { events, untilFailure = false } = options;
-    const range = { from: next, count, events, untilFailure };
+    const range = { from: next, count, untilFailure: options.untilFailure ?? false };
     next += count;
     return range;
   };
@@ -69,22 +67,18 @@ export async function runSeeds(options: PoolOptions): Promise<PoolReport> {
 }
 
 function runWorker(
-  library: string | undefined,
+  library: string,
   signal: AbortSignal,
   takeRange: () => SeedRange | null,
   add: (report: RangeReport) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const worker: ChildProcess = fork(
-      path.join(import.meta.dirname, 'seed-worker.ts'),
-      library === undefined ? [] : [library],
-      {
-        signal,
-        stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        // Otherwise the worker would get the options of the test runner.
-        execArgv: [],
-      },
-    );
+    const worker: ChildProcess = fork(path.join(import.meta.dirname, 'seed-worker.ts'), [library], {
+      signal,
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      // Otherwise the worker would get the options of the test runner.
+      execArgv: [],
+    });
     let isDone = false;
     const sendNextRange = (): void => {
       const range = takeRange();

@@ -6,7 +6,6 @@ import type { SimulationLibrary } from './libraries.ts';
 export interface SeedRange {
   readonly from: number;
   readonly count: number;
-  readonly events: number;
   readonly untilFailure: boolean;
 }
 
@@ -28,15 +27,15 @@ export interface RangeReport {
 }
 
 endWithParent();
-const [library = '@seatlog/simulation'] = process.argv.slice(2);
+const [library = ''] = process.argv.slice(2);
 const { simulate } = (await import(library)) as SimulationLibrary;
 
-async function run({ from, count, events, untilFailure }: SeedRange): Promise<RangeReport> {
+async function run({ from, count, untilFailure }: SeedRange): Promise<RangeReport> {
   const startUsage = process.cpuUsage();
   const failures: FailedSeed[] = [];
   const sums = { seeds: 0, events: 0, elections: 0, acknowledged: 0 };
   for (let seed = from; seed < from + count; seed++) {
-    const result = await Promise.try(simulate, { seed, events }).catch(failedStart);
+    const result = await simulate({ seed }).catch(failedStart);
     sums.seeds += 1;
     sums.events += result.events;
     sums.elections += result.elections;

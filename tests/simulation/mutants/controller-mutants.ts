@@ -34,7 +34,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: LIFECYCLE,
     find: 'const isCleanRestart = existing !== undefined && existing.epoch === request.previousBrokerEpoch;',
     replace: 'const isCleanRestart = existing !== undefined;',
-    simulation: 'nodes',
   },
   {
     id: 'unclean-eligible-leader',
@@ -42,7 +41,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'elr: partition.elr.filter((id) => isAssigned(id) && !uncleanReplicas.has(id)),',
     replace: 'elr: partition.elr.filter(isAssigned),',
-    simulation: 'nodes',
   },
   {
     id: 'keep-inactive-isr-members',
@@ -50,7 +48,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: LIFECYCLE,
     find: 'change), ...removeFromIsrAndLeadership(image, id, schema, false)];',
     replace: 'change)];',
-    simulation: 'nodes',
   },
   {
     id: 'any-replica-leads',
@@ -59,7 +56,6 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'const isValidNewLeader = (id: number): boolean => inSync.includes(id) && rules.isAcceptableLeader(id);',
     replace:
       'const isValidNewLeader = (id: number): boolean => (inSync.length < 2 || inSync.includes(id)) && rules.isAcceptableLeader(id);',
-    simulation: 'nodes',
   },
   {
     id: 'elr-with-sufficient-isr',
@@ -67,7 +63,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: LEADERSHIP,
     find: 'if (isr.length >= Math.min(rules.minInsyncReplicas, replicas.length)) return { elr: [], lastKnownElr: [] };',
     replace: '',
-    simulation: 'nodes',
   },
   {
     id: 'keep-epoch-of-new-leader',
@@ -75,7 +70,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: 'libs/broker/metadata-quorum/src/image/image-draft.ts',
     find: 'leaderEpoch: partition.leaderEpoch + (hasLeader ? 1 : 0),',
     replace: 'leaderEpoch: partition.leaderEpoch + (hasLeader && record.leader === -1 ? 1 : 0),',
-    simulation: 'nodes',
   },
   {
     id: 'append-retries',
@@ -91,6 +85,5 @@ export const controllerMutants: readonly Mutant[] = [
     file: PRODUCERS,
     find: 'if (earlier.lastSequence !== batch.lastSequence || firstSequenceOf(earlier) !== batch.firstSequence)',
     replace: 'if (earlier.lastSequence >= 0)',
-    simulation: 'nodes',
   },
 ];

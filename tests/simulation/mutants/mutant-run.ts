@@ -4,10 +4,9 @@ import { type Mutant, mutants } from './mutants.ts';
 import { runSeeds } from '../seed-pool.ts';
 
 export interface MutantRunOptions {
-  /** The id of a mutant, `all`, or the name of a simulation of whole brokers. */
+  /** The id of a mutant, `all`, or the name of a simulation. */
   readonly selection: string;
   readonly seeds: number;
-  readonly events: number;
   readonly jobs: number;
   readonly print: (line: string) => void;
   /** Kills the workers. */
@@ -28,7 +27,7 @@ export async function runMutants(options: MutantRunOptions): Promise<boolean> {
 
 function selectMutants(selection: string): readonly Mutant[] {
   if (selection === 'all') return mutants;
-  return mutants.filter(({ id, simulation }) => id === selection || simulation === selection);
+  return mutants.filter(({ id, simulation = 'nodes' }) => id === selection || simulation === selection);
 }
 
 async function isKilled(mutant: Mutant, options: MutantRunOptions): Promise<boolean> {
@@ -45,11 +44,8 @@ async function killedByTest(title: string, copy: MutatedCopy, { signal }: Mutant
   return failure === null ? null : `the test "${title}": ${failure}`;
 }
 
-async function killedBySeed(
-  library: string,
-  { seeds, events, jobs, signal }: MutantRunOptions,
-): Promise<string | null> {
-  const report = await runSeeds({ from: 1, seeds, events, jobs, untilFailure: true, library, signal });
+async function killedBySeed(library: string, { seeds, jobs, signal }: MutantRunOptions): Promise<string | null> {
+  const report = await runSeeds({ from: 1, seeds, jobs, untilFailure: true, library, signal });
   const [first] = report.failures;
   return first === undefined ? null : `seed ${first.seed}: ${first.invariant}`;
 }

@@ -20,7 +20,7 @@ export interface Mutant {
   readonly replace: string;
   /** Part of the title of a test in `libs/broker` that kills the mutant, if seeds are unlikely to. */
   readonly test?: string;
-  /** Default `cores`. */
+  /** Default `nodes`. */
   readonly simulation?: SimulationName;
 }
 

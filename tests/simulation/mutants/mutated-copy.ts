@@ -7,11 +7,7 @@ import type { Mutant } from './mutants.ts';
 
 const repository = path.resolve(import.meta.dirname, '..', '..', '..');
 /** Projects that import one another. Their other imports resolve to the originals. */
-const COPIED_PROJECTS = [
-  ...fs.globSync('libs/broker/*', { cwd: repository }),
-  'libs/kafka/client',
-  'libs/testing/simulation',
-];
+const COPIED_PROJECTS = [...fs.globSync('libs/broker/*', { cwd: repository }), 'libs/kafka/client'];
 
 export class MutatedCopy implements Disposable {
   readonly folder: string;
@@ -19,7 +15,7 @@ export class MutatedCopy implements Disposable {
 
   constructor(mutant: Mutant) {
     this.folder = path.join(repository, '.cache', 'mutants', `${mutant.id}-${process.pid}`);
-    this.library = libraryPath(mutant.simulation ?? 'cores', this.folder);
+    this.library = libraryPath(mutant.simulation ?? 'nodes', this.folder);
     fs.rmSync(this.folder, { recursive: true, force: true });
     const scope = path.join(this.folder, 'node_modules', '@seatlog');
     fs.mkdirSync(scope, { recursive: true });

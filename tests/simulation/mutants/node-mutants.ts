@@ -2,8 +2,8 @@ import type { Mutant } from './mutants.ts';
 
 const SERVER = 'libs/broker/server/src';
 
-/** Defects in the handlers and the code around them, which only whole nodes run. */
-const mutants: readonly Mutant[] = [
+/** Defects in the handlers and the code around them. */
+export const nodeMutants: readonly Mutant[] = [
   {
     id: 'respond-before-sync',
     rule: 'F2: a broker that syncs each record responds only after the sync',
@@ -53,6 +53,32 @@ const mutants: readonly Mutant[] = [
     find: 'const ACKS_ALL = -1;',
     replace: 'const ACKS_ALL = 1;',
   },
+  {
+    id: 'end-of-current-epoch',
+    rule: 'KIP-320: OffsetForLeaderEpoch returns the end of the requested epoch',
+    file: `${SERVER}/handlers/23-offset-for-leader-epoch.ts`,
+    find: 'endOffsetForEpoch(leaderEpoch);',
+    replace: 'endOffsetForEpoch(partition.leaderEpoch);',
+  },
+  {
+    id: 'reuse-producer-id',
+    rule: 'F29: each producer has its own id',
+    file: `${SERVER}/metadata/producer-id-manager.ts`,
+    find: 'return this.#next++;',
+    replace: 'return this.#next;',
+  },
+  {
+    id: 'commit-of-former-generation',
+    rule: 'A member of a former generation commits no offsets',
+    file: 'libs/broker/group-coordinator/src/offsets/offset-commit.ts',
+    find: 'if (event.generationId !== group.generationId) return',
+    replace: 'if (event.generationId > group.generationId) return',
+  },
+  {
+    id: 'recover-without-producers',
+    rule: 'F29: recovery restores the sequence numbers of the producers',
+    file: 'libs/broker/commit-log/src/recovery/log-loader.ts',
+    find: 'this.#producers.replay(bytes, position, headers, lastOffset);',
+    replace: 'null;',
+  },
 ];
-
-export const nodeMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, simulation: 'nodes' }));

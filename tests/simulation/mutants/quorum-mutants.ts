@@ -48,7 +48,6 @@ export const quorumMutants: readonly Mutant[] = [
     file: MEMBERS,
     find: 'return descending[this.#context.majority - 1] ?? -1;',
     replace: 'return descending[Math.max(0, this.#context.majority - 2)] ?? -1;',
-    simulation: 'nodes',
   },
   {
     id: 'ignore-diverging-voters',

@@ -25,7 +25,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: FETCH_CHECK,
     find: 'if (epoch < lastFetchedEpoch || endOffset < fetchOffset)',
     replace: 'if (epoch < -1)',
-    simulation: 'nodes',
   },
   {
     id: 'divergence-by-offset-only',
@@ -63,7 +62,6 @@ export const replicationMutants: readonly Mutant[] = [
     find: "return state.type === 'pending-expand' ? [...state.lastCommitted.isr, state.joining] : this.committed;",
     replace:
       "return state.type === 'pending-shrink' ? this.committed.filter((id) => !state.leaving.includes(id)) : state.type === 'pending-expand' ? [...state.lastCommitted.isr, state.joining] : this.committed;",
-    simulation: 'nodes',
   },
   {
     id: 'join-below-high-watermark',
@@ -71,7 +69,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: MEMBERSHIP,
     find: 'follower.logEndOffset >= leader.highWatermark &&',
     replace: '',
-    simulation: 'nodes',
   },
   {
     id: 'join-below-epoch-start',
@@ -95,7 +92,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: HIGH_WATERMARK,
     find: 'followerEndOffsets, isUnderMinIsr } = inputs;',
     replace: 'followerEndOffsets } = inputs;\n  const isUnderMinIsr = false;',
-    simulation: 'nodes',
   },
   {
     id: 'high-watermark-decreases',
@@ -103,7 +99,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: HIGH_WATERMARK,
     find: 'return Math.max(highWatermark, newHighWatermark);',
     replace: 'return newHighWatermark;',
-    simulation: 'nodes',
   },
   {
     id: 'ignore-unknown-followers',
@@ -112,7 +107,6 @@ export const replicationMutants: readonly Mutant[] = [
     find: 'if (maximalIsr.includes(follower.brokerId) || shouldWaitForReplica) yield follower.logEndOffset;',
     replace:
       'if (follower.logEndOffset >= 0 && (maximalIsr.includes(follower.brokerId) || shouldWaitForReplica)) yield follower.logEndOffset;',
-    simulation: 'nodes',
   },
   {
     id: 'ignore-isr-members',
@@ -120,7 +114,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: MEMBERSHIP,
     find: 'if (maximalIsr.includes(follower.brokerId) || shouldWaitForReplica) yield follower.logEndOffset;',
     replace: 'if (shouldWaitForReplica) yield follower.logEndOffset;',
-    simulation: 'nodes',
   },
   {
     id: 'consumers-read-to-log-end',
@@ -237,7 +230,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: FOLLOWER,
     find: '} else if (leaderStart > logEndOffset) {',
     replace: '} else if (leaderStart < 0) {',
-    simulation: 'nodes',
   },
   {
     id: 'keep-divergence-below-log-start',
@@ -268,7 +260,6 @@ export const replicationMutants: readonly Mutant[] = [
     file: 'libs/broker/replication/src/produce/delayed-produce.ts',
     find: 'this.#acks === -1 ? partition.replicationOutcome',
     replace: 'this.#acks === -2 ? partition.replicationOutcome',
-    simulation: 'nodes',
   },
   {
     id: 'acknowledge-after-leadership',
@@ -276,6 +267,5 @@ export const replicationMutants: readonly Mutant[] = [
     file: LEADER,
     find: 'effects.push(endWait(token, ErrorCode.NOT_LEADER_OR_FOLLOWER));\n    }\n    const proposal',
     replace: 'effects.push(endWait(token, ErrorCode.NONE));\n    }\n    const proposal',
-    simulation: 'nodes',
   },
 ];
