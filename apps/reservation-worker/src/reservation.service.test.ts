@@ -121,7 +121,7 @@ describe('reservation events', () => {
         { provide: RestoreWatch, useValue: { replayId: null } },
         {
           provide: StoredPosition,
-          useValue: positionWith((work) => work({ orders: repository, deadLetters: repository })),
+          useValue: positionWith((work) => work({ orders: repository as object, deadLetters: repository as object })),
         },
         {
           provide: SeatLockSyncService,

@@ -7,7 +7,7 @@ import { BackgroundLoop, FailingItems, type Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { MailDeliveryService } from './mail-delivery.service.ts';
 import { countLinkRequest, type MailLimits } from './mail-limits.ts';
-import { MailRedis } from './mail-redis.service.ts';
+import { MailRedis, type MailRedisPart } from './mail-redis.service.ts';
 
 const POLL_INTERVAL_MS = 1000;
 const REQUESTS_PER_ROUND = 100;
@@ -29,8 +29,9 @@ export class LinkRequestsService implements OnApplicationBootstrap, OnModuleDest
 
   constructor(
     @Inject(ContactRepository) private readonly contacts: Pick<ContactRepository, 'findCurrentOrders'>,
-    private readonly mails: MailRepository,
-    private readonly redis: MailRedis,
+    @Inject(MailRepository) private readonly mails: Pick<MailRepository, 'add'>,
+    @Inject(MailRedis)
+    private readonly redis: MailRedisPart<'linkRequests', 'delete' | 'read'> & MailRedisPart<'mailCounts', 'count'>,
     @Inject(MailDeliveryService) private readonly delivery: Pick<MailDeliveryService, 'wake'>,
     @Inject(CONFIGURATION) private readonly limits: MailLimits,
     @Inject(LOGGER) private readonly logger: Logger,

@@ -1,9 +1,13 @@
 /** The loops of the mail in virtual time, with stores and a mail server that are slow or fail. */
+import type { DueMail, MailRepository, MailRequest, NewMail, TicketRepository } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
+import type { SentMails } from '@seatlog/seat-lock';
 import { BackgroundLoop, createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { SmtpClient } from '@seatlog/service/smtp';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { sampleOrder } from '../testing/samples.ts';
+import { type MailConfiguration, mailSchema } from './configuration.ts';
 import { LinkRequestsService } from './link-requests.service.ts';
 import { MailDeliveryService } from './mail-delivery.service.ts';
 import { MailServer, outcomeOfFailure } from './mail-server.ts';
@@ -12,56 +16,60 @@ const { pass, after } = useVirtualTime();
 const logger = createLogger({ service: 'test', level: 'silent' });
 const OUTAGE = Object.assign(new Error('down'), { code: 'ECONNREFUSED' });
 const SENT = { status: 'SENT' } as const;
-const event = { name: 'Jazz', startsAt: new Date('2999'), refundableUntil: new Date(0), timeZone: 'UTC', venue: null };
-const order = {
-  orderId: 'o',
-  email: 'a@x',
-  name: null,
-  venue: null,
-  currency: 'EUR',
-  seats: [],
-  event,
-  tickets: [{ state: 'valid', place: '', amount: 0 }],
-};
-const LINKS = { kind: 'links', orderIds: ['o'] };
-const MOVED = { kind: 'moved', previous: { startsAt: '2998', timeZone: 'UTC', venue: null } };
+const DEFAULTS = mailSchema.parse({});
+const order = sampleOrder();
+const { event } = order;
+const LINKS: MailRequest = { kind: 'links', orderIds: ['o'] };
+const MOVED: MailRequest = { kind: 'moved', previous: { startsAt: '2998', timeZone: 'UTC', venue: null }, movedAt: 0 };
 const stalls = (name: string) =>
   BackgroundLoop.sources.flatMap((each) => (each.name === name && each.stall()?.reason) || []);
 
-function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://unused' }) {
-  const due = requests.map((request, mailId) => ({
-    mailId,
-    messageId: `m${mailId}`,
-    orderId: 'o',
-    attempts: 7,
-    request,
-  }));
-  const all = [...due];
+function deliveryOf(requests: MailRequest[], settings: Partial<MailConfiguration> = { SMTP_URL: 'smtp://unused' }) {
+  const due = requests.map(
+    (request, mailId): DueMail => ({
+      mailId,
+      messageId: `m${mailId}`,
+      orderId: 'o',
+      attempts: 7,
+      request,
+    }),
+  );
+  const first = due.slice(0, 1).map((mail) => ({ ...mail, status: 'DUE' as const, createdAt: 0, settledAt: 0 }));
   const mails = {
-    claim: vi.fn(async (limit: number) => ({
+    claim: vi.fn<MailRepository['claim']>(async (limit) => ({
       due: due.splice(0, limit),
       postponed: 0,
     })),
-    readBackgrounds: async (orderIds: string[]) => orderIds.map(() => ({ mails: all.slice(0, 1), payment: null })),
-    renew: vi.fn().mockResolvedValue(undefined),
-    saveOutcomes: vi.fn(),
+    readBackgrounds: async (orderIds: readonly string[]) =>
+      orderIds.map(() => ({ mails: first, payment: null, logo: null })),
+    renew: vi.fn<MailRepository['renew']>().mockResolvedValue(undefined),
+    saveOutcomes: vi.fn<MailRepository['saveOutcomes']>(),
   };
-  const sent = { has: vi.fn(), add: vi.fn(), readSchedule: vi.fn(), saveSchedule: vi.fn() };
-  const [readOrders, isCurrent] = [vi.fn().mockResolvedValue([order]), vi.fn().mockResolvedValue(true)];
+  const sent = {
+    has: vi.fn<SentMails['has']>(),
+    add: vi.fn<SentMails['add']>(),
+    readSchedule: vi.fn<SentMails['readSchedule']>(),
+    saveSchedule: vi.fn<SentMails['saveSchedule']>(),
+  };
+  const readOrders = vi.fn<TicketRepository['readOrders']>().mockResolvedValue([order]);
+  const isCurrent = vi.fn(async () => true);
   const send = vi.spyOn(MailServer.prototype, 'send').mockResolvedValue(SENT);
   const close = vi.spyOn(MailServer.prototype, 'close');
-  const redis = { sentMails: async () => sent, mailCounts: async () => ({ readAddress: async () => null }) };
+  const redis = {
+    sentMails: async () => sent,
+    mailCounts: async () => ({ count: async () => null, readAddress: async () => null }),
+  };
   const registry = new Registry();
   const giveWay = { isOn: false };
   const service = new MailDeliveryService(
-    mails as never,
+    mails,
     { readOrders },
     { isCurrent },
     { isShared: async () => true },
-    redis as never,
+    redis,
     new Shutdown(logger),
     registry,
-    { TOKEN_SECRET: 's', ...settings } as never,
+    { ...DEFAULTS, TOKEN_SECRET: 's', ...settings },
     logger,
     { isActive: () => giveWay.isOn },
   );
@@ -81,7 +89,7 @@ function deliveryOf(requests: object[], settings: object = { SMTP_URL: 'smtp://u
 }
 type Delivery = ReturnType<typeof deliveryOf>;
 
-const ENDED = { kind: 'cancellation', seatIds: ['x'] };
+const ENDED: MailRequest = { kind: 'cancellation', seatIds: ['x'] };
 const SCHEDULE = JSON.stringify({ startsAt: event.startsAt, timeZone: 'UTC', venue: null });
 
 it('F72: sends no mail while it gives way to a crowd, does not call that a stall, and catches up', async () => {
@@ -94,17 +102,17 @@ it('F72: sends no mail while it gives way to a crowd, does not call that a stall
   expect(send).toHaveBeenCalledOnce();
 });
 
-it.each<[string, object, (delivery: Delivery) => unknown, string]>([
+it.each<[string, MailRequest, (delivery: Delivery) => unknown, string]>([
   ['a new mail', LINKS, () => {}, 'SENT: send, add'],
   [
     'a mail to a buyer who knows of no move',
     LINKS,
-    (d) => d.sent.readSchedule.mockReturnValue(null),
+    (d) => d.sent.readSchedule.mockResolvedValue(null),
     'SENT: send, add',
   ],
   ['a move', MOVED, () => {}, 'SENT: send, add, saveSchedule'],
-  ['a mail that Redis knows', MOVED, (d) => d.sent.has.mockReturnValue(true), 'SENT: '],
-  ['a schedule that the buyer knows', MOVED, (d) => d.sent.readSchedule.mockReturnValue(SCHEDULE), 'SENT: '],
+  ['a mail that Redis knows', MOVED, (d) => d.sent.has.mockResolvedValue(true), 'SENT: '],
+  ['a schedule that the buyer knows', MOVED, (d) => d.sent.readSchedule.mockResolvedValue(SCHEDULE), 'SENT: '],
   [
     'a Redis that fails after the mail',
     MOVED,
@@ -182,13 +190,14 @@ it('sends the next mail as soon as one has ended', async () => {
   expect(outcomes()).toHaveLength(11);
 });
 
-it.each([5, 240, 1200])(
-  'F74: makes five attempts a second in an outage of %i s, and then sends all',
-  async (seconds) => {
+for (const seconds of [5, 240, 1200]) {
+  const tags = seconds > 240 ? ['long'] : [];
+  it(`F74: makes five attempts a second in an outage of ${seconds} s, and then sends all`, { tags }, async () => {
     const { run, send, mails, due, outcomes } = deliveryOf(Array.from({ length: 100 }, () => LINKS));
     const all = new Map(due.map((mail) => [mail.messageId, mail]));
-    mails.saveOutcomes.mockImplementation((saved: { messageId: string; delayMs?: number }[]) => {
-      for (const { messageId, delayMs } of saved) if (delayMs) setTimeout(() => due.push(all.get(messageId)!), delayMs);
+    mails.saveOutcomes.mockImplementation(async (saved) => {
+      for (const each of saved)
+        if (each.status === 'DUE') setTimeout(() => due.push(all.get(each.messageId)!), each.delayMs);
     });
     send.mockRestore();
     using smtp = vi.spyOn(SmtpClient.prototype, 'send').mockRejectedValue(OUTAGE);
@@ -197,8 +206,8 @@ it.each([5, 240, 1200])(
     smtp.mockResolvedValue();
     await pass(12_000);
     expect(outcomes().filter(({ status }) => status === 'SENT')).toHaveLength(100);
-  },
-);
+  });
+}
 
 it('E10: each sender pauses for a minute after a refused login', async () => {
   const { run, send } = deliveryOf(Array.from({ length: 100 }, () => LINKS));
@@ -245,7 +254,7 @@ it.each([{ PUBLIC_SHOP: true }, { STRIPE_SECRET_KEY: 'sk_live_1' }])(
 
 it('E10: new mails that seem to meet an outage do not make the next new one wait', async () => {
   const { run, send, due, outcomes } = deliveryOf(Array.from({ length: 30 }, () => LINKS));
-  for (const mail of due) mail.attempts = 1;
+  for (const [at, mail] of due.entries()) due[at] = { ...mail, attempts: 1 };
   send.mockImplementation(async (_, { messageId }) =>
     messageId !== 'm29' ? outcomeOfFailure(OUTAGE, 1, false) : SENT,
   );
@@ -305,15 +314,15 @@ it('stores the outcome of a mail in flight at the shutdown, with one try', async
 
 it('E20: answers all waiting requests for links, with one mail per address, minute and kind of event', async () => {
   const waiting = Array.from({ length: 150 }, (_, at) => ({ email: at % 2 === 0 ? 'a@x' : 'A@X', address: null }));
-  const queue = { read: async (limit: number) => waiting.slice(0, limit), delete: async () => waiting.shift() };
+  const queue = { read: async (limit: number) => waiting.slice(0, limit), delete: async () => void waiting.shift() };
   const redis = { linkRequests: async () => queue, mailCounts: async () => ({ count: async () => null }) };
   const contacts = {
     findCurrentOrders: async () => [true, false, true].map((isTest, at) => ({ orderId: `${at}`, isTest })),
   };
-  const added = new Map<string, object>();
-  const mails = { add: async ([mail]: [{ messageId: string }]) => added.set(mail.messageId, mail) };
+  const added = new Map<string, NewMail>();
+  const mails = { add: async ([mail]: readonly NewMail[]) => (added.set(mail!.messageId, mail!), 1) };
   const delivery = { wake: vi.fn() };
-  const service = new LinkRequestsService(contacts, mails as never, redis as never, delivery, {} as never, logger);
+  const service = new LinkRequestsService(contacts, mails, redis, delivery, DEFAULTS, logger);
   service.onApplicationBootstrap();
   await pass(500);
   const requests = [['0', '2'], ['1']].map((orderIds) => ({

@@ -29,7 +29,7 @@ import { CONFIGURATION, LOGGER, Shutdown } from '@seatlog/service/nest';
 import { hasRealBuyers, type MailConfiguration } from './configuration.ts';
 import type { Order, Shop } from './content.ts';
 import { countMail, type MailLimits } from './mail-limits.ts';
-import { MailRedis } from './mail-redis.service.ts';
+import { MailRedis, type MailRedisPart } from './mail-redis.service.ts';
 import { delayAfter, MailServer, SENDERS } from './mail-server.ts';
 import { writeMessage } from './messages.ts';
 import { isEnding } from './news.ts';
@@ -47,6 +47,9 @@ const MAX_IN_FLIGHT = 50;
 /** How long a stop waits for the responses of the mail server, and in all. A shutdown has ten seconds. */
 const LAST_RESPONSE_MS = 7000;
 const STOP_TIMEOUT_MS = 9000;
+
+type Redis = MailRedisPart<'sentMails', 'add' | 'has' | 'readSchedule' | 'saveSchedule'> &
+  MailRedisPart<'mailCounts', 'count' | 'readAddress'>;
 
 interface Stored {
   readonly background: MailBackground;
@@ -74,12 +77,13 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
   #quickPolls = 0;
 
   constructor(
-    private readonly mails: MailRepository,
+    @Inject(MailRepository)
+    private readonly mails: Pick<MailRepository, 'claim' | 'readBackgrounds' | 'renew' | 'saveOutcomes'>,
     @Inject(TicketRepository) private readonly tickets: Pick<TicketRepository, 'readOrders'>,
     @Inject(RestoreWatch)
     private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
     @Inject(SecretWatch) private readonly secret: Pick<SecretWatch, 'isShared'>,
-    private readonly redis: MailRedis,
+    @Inject(MailRedis) private readonly redis: Redis,
     private readonly shutdown: Shutdown,
     registry: Registry,
     @Inject(CONFIGURATION) configuration: MailConfiguration,

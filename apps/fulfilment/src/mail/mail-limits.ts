@@ -1,6 +1,6 @@
 /** Keeps a visitor from making the shop send any number of mails, for example to a stranger. */
 import { issueKindOf } from '@seatlog/booking';
-import type { DueMail, MailRequest, TicketOrder } from '@seatlog/booking-database';
+import type { MailRequest, NewMail, TicketOrder } from '@seatlog/booking-database';
 import type { LinkRequest, MailCounts, MailLimit } from '@seatlog/seat-lock';
 import type { MailConfiguration } from './configuration.ts';
 
@@ -12,9 +12,9 @@ const ORGANISER_REASONS: readonly unknown[] = ['OPERATOR', 'EVENT_CANCELLED', 'R
 
 /** Counts the mail. Returns why it must not be sent, or null. */
 export async function countMail(
-  counts: MailCounts,
+  counts: Pick<MailCounts, 'count' | 'readAddress'>,
   { MAX_MAILS_PER_RECIPIENT, MAX_MAILS_PER_ADDRESS }: MailLimits,
-  { messageId, request }: DueMail,
+  { messageId, request }: NewMail,
   order: TicketOrder,
 ): Promise<string | null> {
   // The tickets of a paid order are always mailed. Its price keeps a visitor from ordering any number of them.
@@ -34,7 +34,7 @@ export async function countMail(
 
 /** Returns whether the request is within the limits. It counts whether or not the address has orders, which stays secret. */
 export async function countLinkRequest(
-  counts: MailCounts,
+  counts: Pick<MailCounts, 'count'>,
   { MAX_MAILS_PER_ADDRESS }: MailLimits,
   requestId: string,
   { email, address }: LinkRequest,

@@ -12,6 +12,12 @@ import type { MailConfiguration } from './configuration.ts';
 
 const REDIS_TIMEOUT_MS = 5000;
 
+/** One store of `MailRedis`, with the methods that a service needs of it. */
+export type MailRedisPart<
+  Store extends keyof MailRedis,
+  Method extends keyof Awaited<ReturnType<MailRedis[Store]>>,
+> = Record<Store, () => Promise<Pick<Awaited<ReturnType<MailRedis[Store]>>, Method>>>;
+
 /** What the mail keeps in Redis. It connects when it is first needed, so that payments do not wait for Redis at the start. */
 @Injectable()
 export class MailRedis implements OnApplicationShutdown {

@@ -102,9 +102,10 @@ it('E10: does not repeat a text quickly that the server may have delivered', () 
 /** Gives every name the addresses 127.0.0.2 and 127.0.0.1. The response takes some time, as on a real network. */
 function resolveToTwoAddresses() {
   const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
-  const resolve = (_name: string, _options: object, done: (error: null, all: object[]) => void) =>
+  const lookup = vi.spyOn(dns, 'lookup').mockImplementation((...parameters: unknown[]) => {
+    const done = parameters.at(-1) as (error: null, all: dns.LookupAddress[]) => void;
     setTimeout(done, 20, null, addresses);
-  const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as never);
+  });
   onTestFinished(() => lookup.mockRestore());
 }
 
@@ -123,6 +124,7 @@ it.runIf(process.platform === 'linux')('E10: names the cause if all addresses of
 // Only Linux has a second loopback address.
 it.runIf(process.platform === 'linux').each(['smtp', 'smtps'])(
   'E10: tries the next address of a host if one refuses or is silent, with %s://',
+  { tags: 'long' },
   async (scheme) => {
     const { smtp } = await connect({ secure: scheme === 'smtps' });
     const { port } = smtp.server.address() as AddressInfo;
@@ -222,7 +224,7 @@ it.each([
   expect([await send('anna'), await send('ben'), mails.size]).toEqual(['SENT', 'SENT', 2]);
 });
 
-it('E10: connects again once a minute while the server refuses the sender', async () => {
+it('E10: connects again once a minute while the server refuses the sender', { tags: 'long' }, async () => {
   const { handlers, mails } = counting((_mail, connection) => (connection === 1 ? failure(553) : null));
   const { send } = await connect(handlers, '&maxConnections=1');
   expect([await send('anna'), await send('ben'), mails.size]).toEqual(['DUE', 'DUE', 1]);
@@ -310,17 +312,21 @@ it.each([
   expect(await Promise.all(outcomes)).toEqual(outcomes.map(() => 'SENT'));
 });
 
-it.each([false, true])('E10: keeps to a server that allows one connection, with TLS: %s', async (secure) => {
-  const { smtp } = await connect({ secure, maxClients: 1 });
-  const { port } = smtp.server.address() as AddressInfo;
-  const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&maxMessages=2&tls.rejectUnauthorized=false`;
-  const server = new MailServer(url, 'shop@example.org');
-  onTestFinished(() => server.close(0));
-  const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 });
-  expect(await Promise.all(Array.from({ length: 10 }, send))).toEqual(
-    Array.from({ length: 10 }, () => ({ status: 'SENT' })),
-  );
-});
+it.each([false, true])(
+  'E10: keeps to a server that allows one connection, with TLS: %s',
+  { tags: 'long' },
+  async (secure) => {
+    const { smtp } = await connect({ secure, maxClients: 1 });
+    const { port } = smtp.server.address() as AddressInfo;
+    const url = `${secure ? 'smtps' : 'smtp'}://127.0.0.1:${port}?maxConnections=1&maxMessages=2&tls.rejectUnauthorized=false`;
+    const server = new MailServer(url, 'shop@example.org');
+    onTestFinished(() => server.close(0));
+    const send = () => server.send(mailTo('anna'), { messageId: 'anna', attempts: 1 });
+    expect(await Promise.all(Array.from({ length: 10 }, send))).toEqual(
+      Array.from({ length: 10 }, () => ({ status: 'SENT' })),
+    );
+  },
+);
 
 it('E10: speaks plain SMTP on port 465 if the scheme says so', async () => {
   const { smtp } = await connect({});

@@ -108,7 +108,7 @@ describe.each(['smtp', 'smtps'])('with %s://', (scheme) => {
   afterAll(() => resources.disposeAsync());
 
   it.each(Object.keys(KINDS))('E10, F74: each buyer gets one mail from a server that is %s', async (name) => {
-    await stored.database.deleteFrom('mails' as never).execute();
+    await stored.database.deleteFrom('mails').execute();
     // Each kind of server begins without connections.
     for (const client of clients) client.destroy();
     await until(() => admitted.size === 0);

@@ -1,3 +1,4 @@
+import { createLogger, HealthRegistry } from '@seatlog/service';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { mailSchema } from './configuration.ts';
 import { MailModule } from './mail.module.ts';
@@ -13,8 +14,9 @@ it.each([
   onTestFinished(() => void vi.unstubAllEnvs());
   for (const [name, value] of Object.entries({ ...complete, ...changes })) vi.stubEnv(name, value);
   const [missing, ...services] = MailModule.fromEnvironment().providers ?? [];
-  const warn = vi.fn();
-  void new MailModule((missing as { useValue: string[] }).useValue, { warn } as never, {} as never);
+  const logger = createLogger({ service: 'test', level: 'silent' });
+  const warn = vi.spyOn(logger, 'warn');
+  void new MailModule((missing as { useValue: string[] }).useValue, logger, new HealthRegistry());
   expect(services).toEqual(sends ? expect.arrayContaining([MailService]) : []);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual(warnings);
 });

@@ -1,11 +1,17 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { NewMail } from '@seatlog/booking-database';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient, KafkaBatch, type KafkaContext } from '@seatlog/kafka-nest';
-import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
+import {
+  type ConsumerPosition,
+  type ConsumerPositions,
+  databaseHandlerOptions,
+  StoredPositions,
+  type Transaction,
+} from '@seatlog/recovery';
 import { MailDeliveryService } from './mail-delivery.service.ts';
-import { MailRedis } from './mail-redis.service.ts';
+import { MailRedis, type MailRedisPart } from './mail-redis.service.ts';
 
 type PaymentRecord = ConsumedRecord<typeof paymentEvents>;
 
@@ -14,13 +20,13 @@ const GROUP = 'mail';
 /** The consumer of the mail group. It stores what is owed before it commits, so every mail is sent at least once. */
 @Injectable()
 export class MailService {
-  readonly #position: StoredPosition<typeof paymentEvents>;
+  readonly #position: ConsumerPosition<typeof paymentEvents>;
 
   constructor(
-    positions: StoredPositions,
+    @Inject(StoredPositions) positions: ConsumerPositions,
     @InjectKafkaClient() kafka: KafkaClient,
-    private readonly redis: MailRedis,
-    private readonly delivery: MailDeliveryService,
+    @Inject(MailRedis) private readonly redis: MailRedisPart<'pendingContacts', 'expireSoon' | 'read'>,
+    @Inject(MailDeliveryService) private readonly delivery: Pick<MailDeliveryService, 'wake'>,
   ) {
     this.#position = positions.create(kafka, {
       name: GROUP,

@@ -9,6 +9,7 @@ import { sql } from 'kysely';
 import { PNG } from 'pngjs';
 import type { Email } from 'postal-mime';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { paymentEventFields } from '../testing/samples.ts';
 import { MailMetrics } from './mail-metrics.ts';
 import {
   bookFree,
@@ -129,19 +130,12 @@ it('T15: sends a mail to which a restored database has given the id of one in fl
 it.each([
   ['refunded', 'We have refunded €90.00'],
   ['released', 'Your card has not been charged'],
-])('E10: sends a notice when a payment is %s', async (how, sentence) => {
+] as const)('E10: sends a notice when a payment is %s', async (how, sentence) => {
   const { order } = await buy('anna@example.org');
   await hasStatus(order, 'SENT');
   await stored.apply(...cancelled(order));
   const seatIds = order.seats.map(({ seatId }) => seatId);
-  await consume({
-    type: 'PaymentReturned',
-    messageId: randomUUID(),
-    orderId: order.orderId,
-    seatIds,
-    amount: 9000,
-    how,
-  });
+  await consume({ ...paymentEventFields(order), type: 'PaymentReturned', seatIds, amount: 9000, how });
   await hasStatus(order, 'SENT,SENT');
   expect(received[1]?.text).toContain(`You have cancelled your order. ${sentence}`);
 });
@@ -235,7 +229,9 @@ it('E10: keeps the mails of a test event in the mailbox', async () => {
   expect(received).toEqual([]);
 });
 
-it('E10: the mailbox keeps the latest hundred mails of a backlog, and waits for none that is locked', async () => {
+it('E10: the mailbox keeps the latest hundred mails of a backlog, and waits for none that is locked', {
+  tags: 'long',
+}, async () => {
   await changeEvent({ test: true });
   const { order } = await buy('anna@example.org');
   await hasStatus(order, 'KEPT');
@@ -261,8 +257,8 @@ it('E10: the mailbox keeps the latest hundred mails of a backlog, and waits for 
 
 async function cancel(order: PlacedOrder) {
   await stored.apply(...cancelled(order));
-  const [{ orderId }, seatIds] = [order, order.seats.map(({ seatId }) => seatId)];
-  await consume({ type: 'PaymentReturned', messageId: randomUUID(), orderId, seatIds, amount: 9000, how: 'refunded' });
+  const seatIds = order.seats.map(({ seatId }) => seatId);
+  await consume({ ...paymentEventFields(order), type: 'PaymentReturned', seatIds, amount: 9000, how: 'refunded' });
 }
 
 it('E16: limits the mails of a recipient in any spelling, except for paid tickets and what an operator sends', async () => {
@@ -301,7 +297,7 @@ it('E16: limits the mails of a client address that buys and cancels, but not of 
 });
 
 it('E10: reports failed mails in a gauge, and sends them again together', async () => {
-  await stored.database.deleteFrom('mails' as never).execute();
+  await stored.database.deleteFrom('mails').execute();
   const registry = new Registry();
   void new MailMetrics(registry, mails);
   refusals.set('one@example.org', 550).set('two@example.org', 550);

@@ -1,50 +1,59 @@
 /** What each mail says. The texts are in messages.txt, which `vitest run messages.test -u` writes again. */
+import type { PaymentRefund } from '@seatlog/booking';
+import type { CatalogueEvent, MailBackground, MailRequest, StoredLogo, StoredMail } from '@seatlog/booking-database';
 import { expect, it } from 'vitest';
+import { sampleEvent, sampleOrder, sampleRefund, sampleTicket } from '../testing/samples.ts';
+import type { Order } from './content.ts';
 import { toHtml } from './layout.ts';
 import { writeMessage } from './messages.ts';
 
 const [MARCH, APRIL, NOW] = [new Date('2999-03-01T12:00Z'), new Date('2999-04-01T12:00Z'), new Date('2020-01-02')];
 const ORDER_ID = '0a5fd7de-6f5c-4b0e-9c57-3f1d2c4b5a69';
-const event = {
-  eventId: 'jazz',
-  name: 'Jazz',
-  startsAt: APRIL,
-  timeZone: 'UTC',
-  refundableUntil: MARCH,
-  venue: { name: 'Barn' },
-};
+const event = sampleEvent({ startsAt: APRIL, refundableUntil: MARCH, venue: { name: 'Barn' } });
 const [A, B, BOTH] = [['a'], ['b'], ['a', 'b']];
 
-const confirmation = { kind: 'confirmation' };
-const cancellation = (seatIds = BOTH) => ({ kind: 'cancellation', seatIds });
-const refund = (seatIds = BOTH, how = 'refunded', amount = 2000) => ({ kind: 'refund', seatIds, amount, how });
-const failure = (seatIds = BOTH) => ({ kind: 'refund-failed', seatIds, amount: 2000 });
-const moved = (startsAt: Date, venue: string | null = 'Barn', movedAt = 0) => ({
+type Refund = Extract<MailRequest, { kind: 'refund' }>;
+type PaymentState = NonNullable<MailBackground['payment']>;
+
+const confirmation: MailRequest = { kind: 'confirmation' };
+const links: MailRequest = { kind: 'links', orderIds: [ORDER_ID] };
+const cancellation = (seatIds = BOTH): MailRequest => ({ kind: 'cancellation', seatIds });
+const refund = (seatIds = BOTH, how: Refund['how'] = 'refunded', amount = 2000): Refund => ({
+  kind: 'refund',
+  seatIds,
+  amount,
+  how,
+});
+const failure = (seatIds = BOTH): MailRequest => ({ kind: 'refund-failed', seatIds, amount: 2000 });
+const moved = (startsAt: Date, venue: string | null = 'Barn', movedAt = 0): MailRequest => ({
   kind: 'moved',
   movedAt,
   previous: { startsAt: startsAt.toISOString(), timeZone: 'UTC', venue },
 });
-const sent = (request: object, fields = {}) => ({ request, status: 'SENT', ...fields });
-const due = (request: object) => ({ request, status: 'DUE' });
-const captured = (status: string, fields = {}) => ({
+const sent = (request: MailRequest, fields: Partial<StoredMail> = {}): StoredMail => {
+  return { messageId: 'other', orderId: ORDER_ID, request, status: 'SENT', createdAt: 0, settledAt: 0, ...fields };
+};
+const due = (request: MailRequest) => sent(request, { status: 'DUE' });
+const captured = (status: PaymentRefund['status'], fields: Partial<PaymentRefund> = {}): PaymentState => ({
   status: 'CAPTURED',
-  refunds: [{ seatIds: BOTH, status, ...fields }],
+  refunds: [sampleRefund({ seatIds: BOTH, status, ...fields })],
 });
+const FAILED_BEFORE = { earlierFailures: [{ failure: null, at: 0 }] };
 
 interface Facts {
   /** Of the seats a and b: `valid`, `admitted`, or why it has ended. */
   readonly states?: readonly (string | null)[];
   readonly amount?: number;
-  readonly order?: object;
-  readonly others?: readonly object[];
-  readonly event?: object;
-  readonly before?: readonly object[];
-  readonly after?: readonly object[];
-  readonly payment?: object;
-  readonly logo?: object;
+  readonly order?: Partial<Order>;
+  readonly others?: readonly Partial<Order>[];
+  readonly event?: Partial<CatalogueEvent>;
+  readonly before?: readonly StoredMail[];
+  readonly after?: readonly StoredMail[];
+  readonly payment?: PaymentState;
+  readonly logo?: StoredLogo;
 }
 
-function write(request: object, facts: Facts) {
+function write(request: MailRequest, facts: Facts) {
   const {
     states = 'seatIds' in request ? ['BUYER', 'BUYER'] : ['valid', 'valid'],
     amount = 1000,
@@ -53,46 +62,51 @@ function write(request: object, facts: Facts) {
   } = facts;
   const tickets = states.map((reason, at) => {
     const state = reason === 'valid' || reason === 'admitted' ? reason : 'cancelled';
-    return {
-      seatId: BOTH[at],
+    return sampleTicket({
+      seatId: BOTH[at]!,
       reservationId: ORDER_ID,
       place: `Seat ${BOTH[at]}`,
       amount: at * amount + amount,
       state,
       reason,
-    };
+    });
   });
   const contact = { name: 'Ann', email: 'ann@example.org', userId: 'ann', venue: 'Barn', paymentReference: 'pi_1' };
-  const fields = { orderId: ORDER_ID, eventId: 'jazz', currency: 'EUR', seats: [], tickets, ...contact };
-  const order = { ...fields, event: { ...event, ...facts.event }, ...facts.order };
-  const mail = { messageId: 'this', ...due(request) };
+  const order = sampleOrder({
+    orderId: ORDER_ID,
+    tickets,
+    ...contact,
+    event: { ...event, ...facts.event },
+    ...facts.order,
+  });
+  const mail = { ...due(request), messageId: 'this' };
   const background = { mails: [...before, mail, ...after], payment: facts.payment ?? null, logo: facts.logo ?? null };
   const orders = [order, ...(facts.others ?? []).map((other) => ({ ...order, ...other }))];
   const shop = { url: 'https://shop', tokenSecret: 'secret' };
-  return writeMessage(mail as never, { order, orders, background, shop, now: NOW } as never);
+  return writeMessage(mail, { order, orders, background, shop, now: NOW });
 }
 
-const movedBack = (times: object, request: object = confirmation) => ({
+const movedBack = (times: Partial<StoredMail>, request: MailRequest = confirmation) => ({
   before: [due(moved(APRIL, 'Barn', 10)), sent(request, times)],
 });
 const BETWEEN = { createdAt: 19, settledAt: 11 };
 
-it.each<[string, object, Facts]>([
+it.each<[string, MailRequest, Facts]>([
   ['tickets that have ended', confirmation, { states: ['BUYER'] }],
   ['tickets of a cancelled event', confirmation, { event: { cancelledAt: NOW } }],
-  ['links without tickets', { kind: 'links' }, { states: ['BUYER'] }],
+  ['links without tickets', links, { states: ['BUYER'] }],
   ['a move that a later one reports', moved(MARCH), { after: [due(moved(MARCH))] }],
   ['a move that a later one has reported', moved(MARCH), { after: [sent(moved(MARCH))] }],
   ['a move back, with tickets from before', moved(MARCH, 'Barn', 20), movedBack({ ...BETWEEN, settledAt: 10 })],
   ['a move back, with tickets from after', moved(MARCH, 'Barn', 20), movedBack({ ...BETWEEN, createdAt: 20 })],
   ['a move back, with tickets that are due', moved(MARCH, 'Barn', 20), movedBack({ ...BETWEEN, status: 'DUE' })],
-  ['a move back, with only links in between', moved(MARCH, 'Barn', 20), movedBack(BETWEEN, { kind: 'links' })],
+  ['a move back, with only links in between', moved(MARCH, 'Barn', 20), movedBack(BETWEEN, links)],
   ['a cancellation that a larger one reports', cancellation(A), { after: [due(cancellation())] }],
   ['a cancellation that its refund reports', cancellation(), { after: [due(refund())] }],
   ['a cancellation that was reported', cancellation(), { before: [sent(cancellation(), { status: 'KEPT' })] }],
   ['a refund that was reported', refund(A), { before: [sent(failure()), sent(refund()), sent(cancellation())] }],
   ['a refund that has failed since', refund(), { payment: captured('FAILED') }],
-  ['a refund that is tried again', refund(), { payment: captured('REQUESTED', { earlierFailures: [{}] }) }],
+  ['a refund that is tried again', refund(), { payment: captured('REQUESTED', FAILED_BEFORE) }],
   ['a failure that has been mended', failure(), { payment: captured('SUCCEEDED') }],
   ['a failure that has been repaid', failure(), { payment: captured('REPAID') }],
   ['a refund of nothing, after its cancellation', refund(BOTH, 'refunded', 0), { before: [sent(cancellation())] }],
@@ -108,9 +122,9 @@ const organiser = {
   terms: 'https://t',
   privacy: 'https://p',
 };
-const logo = { format: 'png', width: 10, height: 112, bytes: Buffer.from('logo') };
+const logo: StoredLogo = { format: 'png', digest: '', width: 10, height: 112, bytes: Buffer.from('logo') };
 const told = { before: [sent(confirmation), sent(cancellation())] };
-const mails: [string, object, Facts][] = [
+const mails: [string, MailRequest, Facts][] = [
   ['tickets', confirmation, { states: ['valid', 'admitted'], event: { description: 'One\n\nTwo', organiser }, logo }],
   [
     'a guest ticket',
@@ -119,7 +133,7 @@ const mails: [string, object, Facts][] = [
   ],
   [
     'links',
-    { kind: 'links' },
+    links,
     {
       event: { organiser: { name: 'Club' } },
       others: [{ email: 'ANN@example.org' }, { email: 'b@x' }, { tickets: [] }],
@@ -132,7 +146,7 @@ const mails: [string, object, Facts][] = [
   [
     'a move of disputed tickets',
     moved(MARCH),
-    { order: { tickets: [{ state: 'valid', place: 'Seat a', disputed: true }] } },
+    { order: { tickets: [sampleTicket({ place: 'Seat a', amount: 1000, disputed: true })] } },
   ],
   [
     'a move back, for the box office',
@@ -147,31 +161,27 @@ const mails: [string, object, Facts][] = [
   [
     'a returned seat',
     cancellation(A),
-    { states: ['RETURNED', 'valid'], before: [sent(confirmation)], payment: captured('') },
+    { states: ['RETURNED', 'valid'], before: [sent(confirmation)], payment: captured('REQUESTED') },
   ],
   [
     'the other seat',
     cancellation(),
-    { before: [sent(confirmation), sent(cancellation(A))], payment: { status: 'AUTHORIZED' } },
+    { before: [sent(confirmation), sent(cancellation(A))], payment: { status: 'AUTHORIZED', refunds: [] } },
   ],
-  ['a cancellation during a dispute', cancellation(), { order: { dispute: 'open' }, payment: captured('') }],
+  ['a cancellation during a dispute', cancellation(), { order: { dispute: 'open' }, payment: captured('REQUESTED') }],
   ['a free ticket of the box office', cancellation(), { amount: 0, order: { paymentReference: 'box-office' } }],
   ['a cancelled event', refund(), { states: ['RETURNED', 'EVENT_CANCELLED'], payment: captured('REQUESTED') }],
   [
     'a refund at the second try',
     refund(),
-    { ...told, order: { dispute: 'open' }, payment: captured('SUCCEEDED', { earlierFailures: [{}] }) },
+    { ...told, order: { dispute: 'open' }, payment: captured('SUCCEEDED', FAILED_BEFORE) },
   ],
-  [
-    'a second refund',
-    refund(B),
-    { before: [sent(refund(A))], payment: { refunds: [{ seatIds: A, status: 'FAILED' }] } },
-  ],
+  ['a second refund', refund(B), { before: [sent(refund(A))], payment: captured('FAILED', { seatIds: A }) }],
   ['a refund without seats', refund([]), { before: [sent(refund([]))] }],
   ['a refund of nothing', refund(BOTH, 'refunded', 0), {}],
   ['a lost dispute', refund(), { states: ['DISPUTE_LOST', 'DISPUTE_LOST'], order: { dispute: 'lost' } }],
   ['a released payment', refund(BOTH, 'released'), told],
-  ['a repayment', refund(BOTH, 'repaid'), { ...told, payment: captured('REPAID', { earlierFailures: [{}] }) }],
+  ['a repayment', refund(BOTH, 'repaid'), { ...told, payment: captured('REPAID', FAILED_BEFORE) }],
   ['a failure', failure(), { ...told, payment: captured('FAILED') }],
   ['a failure before any news', failure(), { before: [due(refund())] }],
   ['a failure after a success', failure(), { before: [sent(refund())] }],

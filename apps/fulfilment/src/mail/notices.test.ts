@@ -1,7 +1,7 @@
 // @module-tag long
 import { randomUUID } from 'node:crypto';
 import {
-  type Payment,
+  type PaymentEvent,
   type PaymentRefund,
   type PlacedOrder,
   seatReturnedEvents,
@@ -22,6 +22,7 @@ import { MailCounts } from '@seatlog/seat-lock';
 import type { EventDetails } from '@seatlog/seating-plans';
 import type { Email } from 'postal-mime';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { paymentEventFields, samplePayment, sampleRefund } from '../testing/samples.ts';
 import {
   buy,
   capture,
@@ -50,7 +51,7 @@ const [MARCH, APRIL, MAY] = ['03', '04', '05'].map((month) => new Date(`2999-${m
 useMailFixture();
 beforeEach(async () => {
   await stored.reset();
-  for (const table of ['mails', 'event_moves']) await stored.database.deleteFrom(table as never).execute();
+  for (const table of ['mails', 'event_moves'] as const) await stored.database.deleteFrom(table).execute();
   const venue = JSON.stringify({ name: 'Blue Room' });
   await changeEvent({ name: 'Jazz', starts_at: MARCH, refundable_until: new Date(NOW), cancelled_at: null, venue });
 });
@@ -77,17 +78,18 @@ async function withTickets(email = `${randomUUID()}@example.org`): Promise<Place
 }
 
 const seatIdsOf = ({ seats }: PlacedOrder) => seats.map(({ seatId }) => seatId);
-const ended = ({ orderId }: PlacedOrder, seatIds: readonly string[]) => {
-  return { type: 'ReturnRequested', messageId: randomUUID(), orderId, seats: seatIds.map((seatId) => ({ seatId })) };
+const ended = (order: PlacedOrder, seatIds: readonly string[]): PaymentEvent => {
+  const seats = seatIds.map((seatId) => ({ seatId, amount: 4500, reason: 'BUYER' }));
+  return { ...paymentEventFields(order), type: 'ReturnRequested', seats };
 };
-const returned = ({ orderId }: PlacedOrder, seatIds: readonly string[], amount = 4500 * seatIds.length) => {
-  return { type: 'PaymentReturned', messageId: randomUUID(), orderId, seatIds, amount, how: 'refunded' };
+const returned = (order: PlacedOrder, seatIds: string[], amount = 4500 * seatIds.length): PaymentEvent => {
+  return { ...paymentEventFields(order), type: 'PaymentReturned', seatIds, amount, how: 'refunded' };
 };
 
 /** Ends the time for which cancellations wait for their refunds. */
 async function skipDelay(): Promise<void> {
-  const update = stored.database.updateTable('mails' as never).set({ next_attempt_at: new Date(0) } as never);
-  await update.where('attempts' as never, '=', 0 as never).execute();
+  const update = stored.database.updateTable('mails').set({ next_attempt_at: new Date(0) });
+  await update.where('attempts', '=', 0).execute();
 }
 
 function calendarOf(mail: Email | undefined): Record<string, string> {
@@ -99,12 +101,12 @@ function calendarOf(mail: Email | undefined): Record<string, string> {
 /** Returns a function that stores the next state of the order's refund, as the settlement does. */
 function refundOf(order: PlacedOrder) {
   const key = { orderId: order.orderId, reference: `pay-${order.userId}` };
-  let payment = { ...key, refunds: [] } as unknown as Payment;
+  let payment = samplePayment(key);
   return async (status: PaymentRefund['status'], failures = 0): Promise<void> => {
     const earlierFailures = Array.from({ length: failures }, () => ({ failure: 'closed', at: 0 }));
     const refund = { refundId: order.orderId, seatIds: seatIdsOf(order), amount: 9000, status, earlierFailures };
-    const next = { ...payment, refunds: [refund as never] };
-    const update = stored.database.updateTable('payments').set({ refunds: JSON.stringify(next.refunds) } as never);
+    const next = { ...payment, refunds: [sampleRefund(refund)] };
+    const update = stored.database.updateTable('payments').set({ refunds: JSON.stringify(next.refunds) });
     await update.where('order_id', '=', order.orderId).execute();
     await mails.add(refundMailsBetween(payment, next));
     payment = next;
@@ -129,7 +131,7 @@ it.each([
   const [claimed] = await payments.claimPayments({ limit: 1, leaseMs: 600_000, ownClaims: [] });
   const payment = { ...claimed!.payment, status, captureFailure };
   await whileHeld(async () => {
-    const update = stored.database.updateTable('mails' as never).set({ next_attempt_at: MAY } as never);
+    const update = stored.database.updateTable('mails').set({ next_attempt_at: MAY });
     await update.execute();
     await payments.savePayments(
       [{ ...claimed!, payment, dueInMs: null, error: null, messages: [], mails: [] }],
@@ -184,14 +186,19 @@ it('E19: moves that were not mailed yet become one notice, or none if the event 
 it('E19: an order whose contact is stored during a move gets one notice, and a later order none', async () => {
   const [{ order, record }, later] = [await place('early@example.org'), await place('later@example.org')];
   await Promise.all([capture(order), capture(later.order)]);
-  const reservations = stored.database.updateTable('reservations').set({ occurred_at: MAY, recorded_at: MAY as never });
+  // The schema's type has no catalogue of PostgreSQL, and forbids a change of `recorded_at`.
+  const database = stored.database.$omitTables<'reservations'>().$extendTables<{
+    reservations: { order_id: string; occurred_at: Date; recorded_at: Date };
+    pg_locks: { granted: boolean };
+  }>();
+  const reservations = database.updateTable('reservations').set({ occurred_at: MAY, recorded_at: MAY });
   await reservations.where('order_id', '=', later.order.orderId).execute();
   const { consuming } = await stored.database.transaction().execute(async (transaction) => {
     await move({ startsAt: APRIL }, transaction);
     const consuming = consume(record, later.record);
     await until(async () => {
-      const locks = stored.database.selectFrom('pg_locks' as never).selectAll();
-      return (await locks.where('granted' as never, '=', false as never).execute()).length > 0;
+      const locks = database.selectFrom('pg_locks').selectAll();
+      return (await locks.where('granted', '=', false).execute()).length > 0;
     });
     return { consuming };
   });

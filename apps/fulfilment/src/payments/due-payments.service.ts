@@ -1,8 +1,14 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { paymentEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient, KafkaBatch, type KafkaContext } from '@seatlog/kafka-nest';
-import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
+import {
+  type ConsumerPosition,
+  type ConsumerPositions,
+  databaseHandlerOptions,
+  StoredPositions,
+  type Transaction,
+} from '@seatlog/recovery';
 import { traceContextOf } from '@seatlog/service/tracing';
 import { SettlementService } from './settlement.service.ts';
 
@@ -13,12 +19,12 @@ export const PAYMENTS_GROUP = 'payments';
 /** The consumer of the payments group. It records that payments are due, and the settlement does the rest. */
 @Injectable()
 export class DuePaymentsService {
-  readonly #position: StoredPosition<typeof paymentEvents>;
+  readonly #position: ConsumerPosition<typeof paymentEvents>;
 
   constructor(
-    positions: StoredPositions,
+    @Inject(StoredPositions) positions: ConsumerPositions,
     @InjectKafkaClient() kafka: KafkaClient,
-    private readonly settlement: SettlementService,
+    @Inject(SettlementService) private readonly settlement: Pick<SettlementService, 'traces' | 'wake'>,
   ) {
     // The worker repeats these outcomes when it replays the orders (T19).
     const replay = (records: readonly PaymentRecord[], transaction: Transaction): Promise<void> =>

@@ -38,10 +38,11 @@ export class OrphansService {
   #checkedUntil = 0;
 
   constructor(
-    private readonly payments: PaymentRepository,
+    @Inject(PaymentRepository)
+    private readonly payments: Pick<PaymentRepository, 'findOrphans' | 'readShopIds' | 'wakePayments'>,
     @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
     @Inject(PaymentGateway) private readonly gateway: Pick<PaymentGateway, 'list'>,
-    private readonly metrics: PaymentMetrics,
+    @Inject(PaymentMetrics) private readonly metrics: Pick<PaymentMetrics, 'orphans'>,
     @InjectKafkaClient() kafka: KafkaClient,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'PAYMENT_ORPHAN_AGE_MS' | 'WORKER_GROUP'>,

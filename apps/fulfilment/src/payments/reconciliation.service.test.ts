@@ -1,9 +1,12 @@
 /** The periodic searches in virtual time. */
+import type { DuePayment, PaymentRepository } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
+import type { PaymentGateway, ProviderPayment } from '@seatlog/payments';
 import { GroupOffsets } from '@seatlog/recovery';
-import { BackgroundLoop, createLogger } from '@seatlog/service';
+import { BackgroundLoop, Counter, createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { describe, expect, it, vi } from 'vitest';
+import { sampleProviderPayment, unusedClient } from '../testing/samples.ts';
 import { OrphansService } from './orphans.service.ts';
 import { ProviderChangesService } from './provider-changes.service.ts';
 import { ReconciliationService } from './reconciliation.service.ts';
@@ -90,35 +93,38 @@ it('T15: searches the provider completely, and at once, after a replay', async (
 });
 
 describe('the search for authorizations without an order', () => {
-  function searchOf(...open: object[]) {
+  const asOrphans = (part: readonly DuePayment[], isParked = false) => part.map((each) => ({ ...each, isParked }));
+
+  function searchOf(...open: Partial<ProviderPayment>[]) {
     const fields = {
       orderId: '0a5fd7de-6f5c-4b0e-9c57-3f1d2c4b5a69',
-      eventId: 'gala',
-      status: 'authorized',
       createdAt: NOW - MINUTE,
     };
-    const list = vi.fn().mockReturnValue(open.map((each, at) => ({ ...fields, reference: `${at}`, ...each })));
+    const list = vi.fn<PaymentGateway['list']>(async function* () {
+      yield* open.map((each, at) => sampleProviderPayment({ ...fields, reference: `${at}`, ...each }));
+    });
     const woken: string[] = [];
     const payments = {
       readShopIds: vi.fn(async () => ['ours']),
-      findOrphans: vi.fn(async (part: object[]) => part),
-      wakePayments: async (part: { reference: string }[]) => woken.push(...part.map(({ reference }) => reference)),
+      findOrphans: vi.fn<PaymentRepository['findOrphans']>(async (part) => asOrphans(part)),
+      wakePayments: async (part: readonly DuePayment[]) => void woken.push(...part.map(({ reference }) => reference)),
     };
-    vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue([] as never);
+    vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue(new Map());
     const hasReached = vi.spyOn(GroupOffsets.prototype, 'hasReached').mockResolvedValue(true);
-    const [isCurrent, inc] = [vi.fn().mockResolvedValue(true), vi.fn()];
+    const orphans = new Counter({ name: 'orphans', help: 'Orphans', registers: [] });
+    const [isCurrent, inc] = [vi.fn(async () => true), vi.spyOn(orphans, 'inc')];
     const settings = { PAYMENT_ORPHAN_AGE_MS: MINUTE, WORKER_GROUP: 'workers' };
     const service = new OrphansService(
-      payments as never,
+      payments,
       { isCurrent },
       { list },
-      { orphans: { inc } } as never,
-      { admin() {} } as never,
+      { orphans },
+      unusedClient(),
       settings,
       logger,
     );
     const minutesListedNext = async () => (
-      await service.sweep(NOW, signal), (NOW - list.mock.lastCall?.[0].from) / MINUTE
+      await service.sweep(NOW, signal), (NOW - Number(list.mock.lastCall?.[0]?.from)) / MINUTE
     );
     return { service, list, woken, payments, hasReached, isCurrent, inc, minutesListedNext };
   }
@@ -138,7 +144,7 @@ describe('the search for authorizations without an order', () => {
   });
 
   it("P4: leaves another shop's payments alone, and gives a buyer 15 minutes for 3-D Secure", async () => {
-    const challenged = (ageMs: number) => ({ status: 'action-required', createdAt: NOW - ageMs });
+    const challenged = (ageMs: number) => ({ status: 'action-required', createdAt: NOW - ageMs }) as const;
     const foreign = [{ orderId: null }, { eventId: null }, { orderId: '17' }];
     const { list, woken, inc, minutesListedNext } = searchOf(
       {},
@@ -163,7 +169,7 @@ describe('the search for authorizations without an order', () => {
     hasReached.mockResolvedValue(false);
     const sweep = service.sweep(NOW, signal);
     await pass(10 * MINUTE);
-    payments.findOrphans.mockImplementation(async (part) => part.slice(1));
+    payments.findOrphans.mockImplementation(async (part) => asOrphans(part.slice(1)));
     hasReached.mockResolvedValue(true);
     await Promise.all([sweep, pass(500)]);
     expect([woken.join(), await minutesListedNext()]).toEqual(['1', 3]);
@@ -174,7 +180,7 @@ describe('the search for authorizations without an order', () => {
     isCurrent.mockResolvedValueOnce(false);
     await expect(service.sweep(NOW, signal)).rejects.toThrow('behind the log');
     await expect(service.sweep(NOW, AbortSignal.abort())).rejects.toThrow('aborted');
-    payments.findOrphans.mockResolvedValue([{ isParked: true }]);
+    payments.findOrphans.mockImplementation(async (part) => asOrphans(part, true));
     expect([await minutesListedNext(), await minutesListedNext(), woken]).toEqual([11_520, 11_520, []]);
   });
 });

@@ -1,26 +1,37 @@
 /** Single steps at a scripted provider. The order has two seats of 500 each. */
-import { planSettlement } from '@seatlog/booking';
+import { type PaidOrder, type Payment, type PaymentRefund, planSettlement } from '@seatlog/booking';
+import type { ClaimedPayment } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
-import { ProviderUnavailableError, RateLimitedError, StoredServerError } from '@seatlog/payments';
+import { type ProviderPayment, ProviderUnavailableError, RateLimitedError, StoredServerError } from '@seatlog/payments';
 import { expect, it } from 'vitest';
-import { settlePayment } from './settle-payment.ts';
+import { samplePayment, sampleProviderPayment, sampleRefund } from '../testing/samples.ts';
+import { type Provider, settlePayment } from './settle-payment.ts';
+
+type Found = Partial<ProviderPayment>;
+/** What the provider returns or throws, instead of a success. */
+type Responses = {
+  readonly [Call in 'cancel' | 'capture' | 'refund']?: Awaited<ReturnType<Provider[Call]>> | Error;
+} & {
+  readonly find?: Found | Error | null;
+};
+interface State {
+  readonly live: string;
+  readonly order?: Partial<PaidOrder>;
+  readonly payment?: Partial<Payment>;
+}
 
 useVirtualTime();
-const PAID = { capturedAmount: 1000, refunds: [] };
-const [LOST, REFUSED] = [new Error('lost'), { type: 'failed', reason: 'no' }];
+const PAID: Found = { capturedAmount: 1000 };
+const [LOST, REFUSED] = [new Error('lost'), { type: 'failed', reason: 'no' } as const];
 const STORED = new StoredServerError('500');
-const EXECUTED = { ...PAID, refunds: [{ refundId: 'r', amount: 500, status: 'succeeded' }] };
-const DISPUTED = { ...PAID, disputes: [{ id: 'dp', status: 'open', amount: 1000 }] };
-const refundOf = (status: string, fields = {}) => ({
-  refundId: 'r',
-  seatIds: ['b'],
-  amount: 500,
-  status,
-  retries: 2,
-  failuresSeen: 0,
-  since: 0,
-  ...fields,
+const refundedAs = (refundId: string | null, status: 'failed' | 'succeeded'): Found => ({
+  ...PAID,
+  refunds: [{ refundId, amount: 500, status, failureReason: null }],
 });
+const EXECUTED = refundedAs('r', 'succeeded');
+const DISPUTED: Found = { ...PAID, disputes: [{ id: 'dp', status: 'open', amount: 1000, reason: '', createdAt: 0 }] };
+const refundOf = (status: PaymentRefund['status'], fields: Partial<PaymentRefund> = {}) =>
+  sampleRefund({ status, retries: 2, ...fields });
 const states = {
   sold: { live: 'ab' },
   pending: { live: '', order: { status: 'PENDING' } },
@@ -48,52 +59,43 @@ const states = {
   },
   waiting: { live: 'a', payment: { status: 'CAPTURED', refunds: [refundOf('PENDING')] } },
   nothing: { live: 'a', payment: { status: 'CAPTURED', amount: 0, refunds: [refundOf('REQUESTED', { amount: 0 })] } },
-};
+} satisfies Record<string, State>;
 
 /** Returns the calls, and then the status, the failure and the refunds of the payment. */
-async function step(name: keyof typeof states, claim: object, responses: object) {
-  const state: { live: string; order?: object; payment?: object } = states[name];
-  const seats = ['a', 'b'].map((seatId) => ({ seatId, amount: 500 }));
-  const order = {
+async function step(name: keyof typeof states, claim: Partial<ClaimedPayment>, responses: Responses) {
+  const state: State = states[name];
+  const seats = ['a', 'b'].map((seatId) => ({ seatId, epoch: 1, amount: 500 }));
+  const order: PaidOrder = {
     status: state.live === '' ? 'CANCELLED' : 'CONFIRMED',
     seats,
     liveSeatIds: state.live.split(''),
     ...state.order,
   };
-  const fields = {
-    orderId: 'o',
-    reference: 'pi_1',
-    amount: 1000,
-    currency: 'EUR',
-    status: 'AUTHORIZED',
-    captureFailure: null,
-    refunds: [],
-  };
-  const payment = planSettlement({ ...fields, ...state.payment } as never, order as never, 0);
+  const payment = planSettlement(samplePayment(state.payment), order, 0);
   const calls: string[] = [];
-  const script = {
-    capture: {},
-    cancel: {},
-    refund: { type: 'refunded' },
-    refundsOf: [],
-    find: { capturedAmount: 0 },
-    ...responses,
-  };
-  const provider = Object.entries(script).map(([call, response]) => [
-    call,
-    async ({ idempotencyKey = call, amount = '' }) => {
-      calls.push(`${idempotencyKey} ${amount}`.trim());
-      if (response instanceof Error) throw response;
-      return response;
+  async function respond<Result>(call: string, response: Result | Error): Promise<Result> {
+    calls.push(call);
+    if (response instanceof Error) throw response;
+    return response;
+  }
+  const { capture, cancel, refund, find = {} } = responses;
+  const provider: Provider = {
+    capture: ({ idempotencyKey, amount }) => respond(`${idempotencyKey} ${amount}`, capture ?? { type: 'captured' }),
+    cancel: ({ idempotencyKey }) => respond(idempotencyKey, cancel ?? { type: 'cancelled' }),
+    refund: ({ idempotencyKey, amount }) => respond(`${idempotencyKey} ${amount}`, refund ?? { type: 'refunded' }),
+    refundsOf: () => respond('refundsOf', []),
+    find: async () => {
+      const found = await respond('find', find);
+      return found && sampleProviderPayment(found);
     },
-  ]);
-  const settled = await settlePayment({ payment, order, attempts: 0, ...claim } as never, Object.fromEntries(provider));
+  };
+  const settled = await settlePayment({ payment, order, claim: 'c', attempts: 0, ...claim }, provider);
   const { status, captureFailure, refunds } = settled.payment;
   const words = [status, captureFailure, ...refunds.flatMap((refund) => [refund.status, refund.failure])];
   return { ...settled, summary: `${calls.join(', ')}: ${words.filter(Boolean).join(' ')}` };
 }
 
-it.each<[keyof typeof states, number, object, string]>([
+it.each<[keyof typeof states, number, Responses, string]>([
   ['sold', 0, {}, 'capture-pi_1-0 1000: CAPTURED'],
   ['sold', 0, { capture: REFUSED }, 'capture-pi_1-0 1000: AUTHORIZED no'],
   ['sold', 1, {}, 'find, capture-pi_1-1 1000: CAPTURED'],
@@ -140,14 +142,14 @@ it.each([
   [500, 0, 'REQUESTED'],
 ])('P4: a refund without a response after %i hours and %i attempts is %s', async (hours, attempts, status) => {
   const refunds = [refundOf('REQUESTED', { since: Date.now() - hours * 3_600_000 })];
-  const payment = { ...states.half.payment, amount: 1000, reference: 'pi_1', refunds };
+  const payment = samplePayment({ ...states.half.payment, refunds });
   const settled = await step('half', { payment, attempts }, { refund: LOST });
   expect(settled.payment.refunds).toMatchObject([{ status, retries: 2 }]);
 });
 
-const failedAs = (refundId: string | null) => ({ ...PAID, refunds: [{ refundId, amount: 500, status: 'failed' }] });
+const failedAs = (refundId: string | null) => refundedAs(refundId, 'failed');
 
-it.each<[keyof typeof states, object, string]>([
+it.each<[keyof typeof states, Responses, string]>([
   ['sold', { find: PAID }, 'find: CAPTURED'],
   ['sold', {}, 'find, capture-pi_1-0 1000: CAPTURED'],
   ['simulated and sold', {}, 'capture-sim_1-0 1000: CAPTURED'],
@@ -179,7 +181,7 @@ it.each<[keyof typeof states, string]>([
   });
 });
 
-it.each<[keyof typeof states, number, object, object]>([
+it.each<[keyof typeof states, number, Responses, object]>([
   ['sold', 3, {}, { attempts: 0, dueInMs: null, error: null, mails: [] }],
   ['sold', 3, { capture: LOST }, { attempts: 4, dueInMs: 4000, error: 'lost', errorCode: null }],
   ['sold', 7, { capture: LOST }, { attempts: 8, dueInMs: 20_000 }],
@@ -204,6 +206,6 @@ it.each([
   [86_400_000, 3_600_000],
 ])('P6: looks up a refund that has been pending for %i ms after %i ms', async (ageMs, dueInMs) => {
   const refunds = [refundOf('PENDING', { since: Date.now() - ageMs })];
-  const payment = { ...states.waiting.payment, amount: 1000, reference: 'pi_1', refunds };
+  const payment = samplePayment({ ...states.waiting.payment, refunds });
   expect(await step('waiting', { payment }, {})).toMatchObject({ dueInMs });
 });

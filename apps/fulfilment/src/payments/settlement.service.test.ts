@@ -1,50 +1,55 @@
 /** The loop of the settlement in virtual time, with a database and a provider that are slow or fail. */
+import type { Payment, PaymentDispute } from '@seatlog/booking';
+import type { ClaimedPayment, PaymentRepository, SettledPayment } from '@seatlog/booking-database';
 import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { RateLimitedError } from '@seatlog/payments';
 import { BackgroundLoop, createLogger, Registry } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { samplePayment, sampleProviderPayment, sampleRefund } from '../testing/samples.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
 import { RateBudget } from './rate-budget.ts';
+import type { Provider } from './settle-payment.ts';
 import { SettlementService } from './settlement.service.ts';
 
 const { pass, after } = useVirtualTime();
 const logger = createLogger({ service: 'test', level: 'silent' });
 const OUTAGE = Object.assign(new Error('down'), { code: 'ECONNREFUSED' });
-const payment = {
-  orderId: 'o',
-  reference: 'pi_1',
-  amount: 100,
-  status: 'AUTHORIZED',
-  captureFailure: null,
-  refunds: [],
-};
+const CANCELLED = { type: 'cancelled' } as const;
+const payment = samplePayment({ amount: 100 });
 const stalls = (name: string) =>
   BackgroundLoop.sources.flatMap((each) => (each.name === name && each.stall()?.reason) || []);
 
 /** No payment has an order, so each is cancelled or refunded. */
-function settlementOf(count: number, fields = {}, settings = {}) {
-  const due = Array.from({ length: count }, (_, at) => ({
-    payment: { ...payment, ...fields },
-    order: null,
-    claim: `c${at}`,
-    attempts: 0,
-  }));
+function settlementOf(count: number, fields: Partial<Payment> = {}, settings: { PAYMENT_RATE_LIMIT?: number } = {}) {
+  const due = Array.from(
+    { length: count },
+    (_, at): ClaimedPayment => ({
+      payment: { ...payment, ...fields },
+      order: null,
+      claim: `c${at}`,
+      attempts: 0,
+    }),
+  );
   const stored: string[] = [];
   const payments = {
-    claimPayments: vi.fn(async ({ limit }: { limit: number }) => due.splice(0, limit)),
-    renewClaims: vi.fn(async (claimed: typeof due) => claimed),
-    savePayments: vi.fn(async (all: typeof due) => stored.push(...all.map(({ claim }) => claim))),
-    postponePayment: vi.fn().mockRejectedValue(OUTAGE),
+    claimPayments: vi.fn<PaymentRepository['claimPayments']>(async ({ limit }) => due.splice(0, limit)),
+    renewClaims: vi.fn<PaymentRepository['renewClaims']>(async (claimed) => [...claimed]),
+    savePayments: vi.fn<PaymentRepository['savePayments']>(
+      async (all) => void stored.push(...all.map(({ claim }) => claim)),
+    ),
+    postponePayment: vi.fn<PaymentRepository['postponePayment']>().mockRejectedValue(OUTAGE),
   };
   const gateway = {
-    cancel: vi.fn().mockResolvedValue({}),
-    refund: vi.fn().mockResolvedValue({ type: 'refunded' }),
+    capture: vi.fn<Provider['capture']>(),
+    cancel: vi.fn<Provider['cancel']>().mockResolvedValue(CANCELLED),
+    refund: vi.fn<Provider['refund']>().mockResolvedValue({ type: 'refunded' }),
     refundsOf: async () => [],
-    find: async () => ({ capturedAmount: 0 }),
+    find: async () => sampleProviderPayment(),
   };
-  const [isCurrent, report] = [vi.fn().mockResolvedValue(true), vi.fn()];
+  const [isCurrent, report] = [vi.fn(async () => true), vi.fn<PaymentMetrics['report']>()];
   const configuration = {
+    PARTITION_KEY: 'seat' as const,
     PAYMENT_CONCURRENCY: 3,
     PAYMENT_RATE_LIMIT: 0,
     PAYMENT_SETTLEMENT_PERCENT: 50,
@@ -53,13 +58,13 @@ function settlementOf(count: number, fields = {}, settings = {}) {
   };
   const giveWay = { isOn: false };
   const service = new SettlementService(
-    payments as never,
+    payments,
     { isCurrent },
-    gateway as never,
+    gateway,
     new RateBudget((configuration.PAYMENT_RATE_LIMIT * configuration.PAYMENT_SETTLEMENT_PERCENT) / 100),
     { report },
     new Shutdown(logger),
-    configuration as never,
+    configuration,
     logger,
     { isActive: () => giveWay.isOn },
   );
@@ -107,7 +112,7 @@ it('T15, T20: moves no money during a replay, and reports that', async () => {
 
 it('P3: limits its concurrent steps, renews each claim three times per lease, and names its own claims', async () => {
   const { run, gateway, payments, stored } = settlementOf(4);
-  gateway.cancel.mockImplementation(after(10_000, {}));
+  gateway.cancel.mockImplementation(after(10_000, CANCELLED));
   await run(9900);
   expect([gateway.cancel.mock.calls.length, payments.claimPayments.mock.calls.length]).toEqual([3, 2]);
   expect(payments.renewClaims.mock.calls.flatMap(([claimed]) => claimed)).toHaveLength(9);
@@ -147,8 +152,8 @@ it('T21: keeps its outcomes during an outage, and postpones a broken payment alo
   const { run, payments, stored, due } = settlementOf(3);
   Object.assign(due[0]?.payment ?? {}, { status: 'CAPTURED', refunds: null });
   const save = payments.savePayments.getMockImplementation()!;
-  payments.savePayments.mockImplementation((all) =>
-    all.some(({ claim }) => claim === 'c1') ? Promise.reject(new Error('no')) : save(all),
+  payments.savePayments.mockImplementation((all, key) =>
+    all.some(({ claim }) => claim === 'c1') ? Promise.reject(new Error('no')) : save(all, key),
   );
   payments.savePayments.mockRejectedValueOnce(OUTAGE).mockRejectedValueOnce(OUTAGE);
   await run(5000);
@@ -168,7 +173,7 @@ it('T20: reports a provider that only limits the rate, and does not count it as 
 
 it.each([2000, 60_000])('stores the finished steps at the shutdown, while another takes %i ms', async (ms) => {
   const { run, stop, gateway, stored } = settlementOf(2);
-  gateway.cancel.mockImplementationOnce(after(ms, {}));
+  gateway.cancel.mockImplementationOnce(after(ms, CANCELLED));
   await run(41);
   expect([await stop(), stored]).toEqual(ms < 3000 ? [0, ['c1', 'c0']] : [1, ['c1']]);
   await pass(ms);
@@ -205,21 +210,21 @@ it('counts each change of a payment once, and reports the backlog', async () => 
   const counts = async () =>
     Array.from((await registry.metrics()).matchAll(/outcome="(.+)"\} (\d+)/g), ([, name, n]) => `${name} ${n}`).join();
   expect(await counts()).toMatch(/^captured 0(,[a-z-]+ 0){10}$/);
-  const [refunds, disputes] = [
-    ['SUCCEEDED', 'FAILED', 'PENDING'],
-    ['open', 'won'],
-  ].map((all) => all.map((status, id) => ({ id, status, reason: status })));
-  const providerRefunds = [null, null, 'own'].map((refundId, id) => ({ id, refundId }));
-  const changed = { ...payment, status: 'CAPTURED', captureFailure: 'no', refunds, disputes, providerRefunds };
-  const earlier = {
-    ...changed,
-    disputes: [0, 1].map((id) => ({ id, status: id === 0 ? 'won' : 'inquiry' })),
-    providerRefunds: [{ id: 0 }],
+  const refunds = (['SUCCEEDED', 'FAILED', 'PENDING'] as const).map((status) => sampleRefund({ status }));
+  const disputesOf = (...all: PaymentDispute['status'][]) =>
+    all.map((status, at) => ({ id: `${at}`, status, reason: status, amount: 100, createdAt: 0, since: 0 }));
+  const providerRefunds = [null, null, 'own'].map(
+    (refundId, at) => ({ id: `${at}`, refundId, amount: 1, status: 'succeeded', failureReason: null }) as const,
+  );
+  const disputes = disputesOf('open', 'won');
+  const changed: Payment = { ...payment, status: 'CAPTURED', captureFailure: 'no', refunds, disputes, providerRefunds };
+  const earlier = { ...changed, disputes: disputesOf('won', 'inquiry'), providerRefunds: providerRefunds.slice(0, 1) };
+  const settled = (payment: Payment, error: string | null): SettledPayment => {
+    return { payment, error, order: null, claim: 'c', attempts: 0, dueInMs: null, messages: [], mails: [] };
   };
   const warn = vi.spyOn(logger, 'warn');
-  for (const before of [payment, changed, earlier])
-    metrics.report(before as never, { payment: changed, error: null } as never);
-  metrics.report(payment as never, { payment, error: 'lost' } as never);
+  for (const before of [payment, changed, earlier]) metrics.report(before, settled(changed, null));
+  metrics.report(payment, settled(payment, 'lost'));
   expect(await counts()).toBe(
     'captured 1,cancelled 0,capture-failed 1,unknown 1,refunded 1,refund-failed 1,refunded-elsewhere 3,dispute-inquiry 0,dispute-open 2,dispute-won 2,dispute-lost 0',
   );

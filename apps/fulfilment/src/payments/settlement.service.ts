@@ -57,9 +57,13 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
   readonly #outcomes: SettledPayment[] = [];
 
   constructor(
-    private readonly payments: PaymentRepository,
+    @Inject(PaymentRepository)
+    private readonly payments: Pick<
+      PaymentRepository,
+      'claimPayments' | 'postponePayment' | 'renewClaims' | 'savePayments'
+    >,
     @Inject(RestoreWatch) private readonly watch: Pick<RestoreWatch, 'isCurrent'>,
-    private readonly gateway: PaymentGateway,
+    @Inject(PaymentGateway) private readonly gateway: Provider,
     budget: RateBudget,
     @Inject(PaymentMetrics) private readonly metrics: Pick<PaymentMetrics, 'report'>,
     private readonly shutdown: Shutdown,

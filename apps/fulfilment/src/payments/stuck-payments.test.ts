@@ -16,6 +16,7 @@ import { createLogger, HealthRegistry, readConfiguration, Registry } from '@seat
 import { Shutdown } from '@seatlog/service/nest';
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { configurationSchema } from '../configuration.ts';
+import { unusedClient } from '../testing/samples.ts';
 import { OrphansService } from './orphans.service.ts';
 import { PaymentMetrics } from './payment-metrics.ts';
 import { ProviderChangesService } from './provider-changes.service.ts';
@@ -223,17 +224,9 @@ it('T21: an unsettled order whose payment the database refuses holds up no other
 it('T21: an authorization without an order that the database refuses holds up no other, and is not forgotten', async () => {
   const orphans = [await authorize(), await authorize(), await authorize()];
   const allow = await fixture.refuse('payments', `order_id = '${orphans[1]!.orderId}'`);
-  vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue([] as never);
+  vi.spyOn(GroupOffsets.prototype, 'endOffsets').mockResolvedValue(new Map());
   vi.spyOn(GroupOffsets.prototype, 'hasReached').mockResolvedValue(true);
-  const service = new OrphansService(
-    payments,
-    workers,
-    gateway,
-    metrics,
-    { admin() {} } as never,
-    configuration,
-    logger,
-  );
+  const service = new OrphansService(payments, workers, gateway, metrics, unusedClient(), configuration, logger);
   const sweep = () => service.sweep(Date.now() + 3_600_000, never);
   await expect(sweep()).rejects.toThrow(`the authorization ${orphans[1]!.reference} fails`);
   await untilSettled();

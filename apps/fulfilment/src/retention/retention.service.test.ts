@@ -2,6 +2,7 @@ import { useVirtualTime } from '@seatlog/local-stack/testing';
 import { createLogger } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { expect, it, vi } from 'vitest';
+import { sampleEvent } from '../testing/samples.ts';
 import { RetentionService } from './retention.service.ts';
 
 const { pass } = useVirtualTime();
@@ -9,15 +10,15 @@ const { pass } = useVirtualTime();
 it('E15: erases each hour, after the latest of the end, the sale and the refunds, and retries after a minute', async () => {
   const [over, later] = [new Date(Date.now() - 1000), new Date(Date.now() - 999)];
   const events = ['none', 'endsAt', 'saleEndsAt', 'refundableUntil'].map((eventId) => {
-    return { eventId, endsAt: over, saleEndsAt: over, refundableUntil: over, [eventId]: later };
+    return sampleEvent({ eventId, endsAt: over, saleEndsAt: over, refundableUntil: over, [eventId]: later });
   });
   const due = ['a', 'b'];
-  const contacts = { findOrdersOfEvents: vi.fn(async () => due.slice(0, 1)), erase: async () => due.shift() };
+  const contacts = { findOrdersOfEvents: vi.fn(async () => due.slice(0, 1)), erase: async () => void due.shift() };
   const logger = createLogger({ service: 'test', level: 'silent' });
   const service = new RetentionService(
-    { readEvents: async () => events, readAgreedTime: async () => Date.now() } as never,
-    contacts as never,
-    { pruneInbox: async () => 0 } as never,
+    { readEvents: async () => events, readAgreedTime: async () => Date.now() },
+    contacts,
+    { pruneInbox: async () => 0 },
     new Shutdown(logger),
     { ERASE_CONTACTS_AFTER_MS: 1000 },
     logger,
@@ -36,9 +37,9 @@ it('prunes the inbox of the refunds until no message is older than a week', asyn
   const pruneInbox = vi.fn(async () => 0).mockResolvedValueOnce(1);
   const logger = createLogger({ service: 'test', level: 'silent' });
   const service = new RetentionService(
-    { readEvents: async () => [], readAgreedTime: async () => Date.now() - 1000 } as never,
-    {} as never,
-    { pruneInbox } as never,
+    { readEvents: async () => [], readAgreedTime: async () => Date.now() - 1000 },
+    { findOrdersOfEvents: async () => [], erase: async () => {} },
+    { pruneInbox },
     new Shutdown(logger),
     {},
     logger,

@@ -40,9 +40,9 @@ export class RetentionService implements OnApplicationBootstrap, OnApplicationSh
   );
 
   constructor(
-    private readonly catalogue: CatalogueRepository,
-    private readonly contacts: ContactRepository,
-    private readonly cancellations: CancellationRepository,
+    @Inject(CatalogueRepository) private readonly catalogue: Pick<CatalogueRepository, 'readAgreedTime' | 'readEvents'>,
+    @Inject(ContactRepository) private readonly contacts: Pick<ContactRepository, 'erase' | 'findOrdersOfEvents'>,
+    @Inject(CancellationRepository) private readonly cancellations: Pick<CancellationRepository, 'pruneInbox'>,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'ERASE_CONTACTS_AFTER_MS' | 'REDIS_URL'>,
     @Inject(LOGGER) private readonly logger: Logger,

@@ -15,7 +15,14 @@ const { signal } = new AbortController();
 function serviceOf({ database }: Awaited<ReturnType<typeof databaseFixture>>, configuration: object) {
   const logger = createLogger({ service: 'test', level: 'silent' });
   const [catalogue, contacts] = [new CatalogueRepository(database), new ContactRepository(database)];
-  return new RetentionService(catalogue, contacts, {} as never, new Shutdown(logger), configuration, logger);
+  return new RetentionService(
+    catalogue,
+    contacts,
+    { pruneInbox: async () => 0 },
+    new Shutdown(logger),
+    configuration,
+    logger,
+  );
 }
 
 it('E15: erases names, addresses and mails at the set time after the event, and keeps the tickets', async () => {

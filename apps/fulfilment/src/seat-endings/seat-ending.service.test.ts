@@ -1,9 +1,9 @@
 import { refundEvents, type RefundRequested } from '@seatlog/booking';
 import { ConsoleLogger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { LogLossRepository } from '@seatlog/booking-database';
+import { type CancellationRepository, type DeadLetterRepository, LogLossRepository } from '@seatlog/booking-database';
 import { createClient } from '@seatlog/kafka-client';
-import { type FailedRecord, KafkaModule } from '@seatlog/kafka-nest';
+import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster, type TestCluster } from '@seatlog/kafka-testkit';
 import { StoredPositions } from '@seatlog/recovery';
 import { positionWith } from '@seatlog/recovery/testing';
@@ -35,7 +35,10 @@ function refundOf(number: number): RefundRequested {
   };
 }
 
-async function startFulfilment(cluster: TestCluster, repository: object) {
+async function startFulfilment(
+  cluster: TestCluster,
+  repository: Partial<CancellationRepository & DeadLetterRepository & LogLossRepository>,
+) {
   const position = positionWith((work) => work({ cancellations: repository, deadLetters: repository }));
   const app = await Test.createTestingModule({
     imports: [KafkaModule.forRoot({ client: cluster.clientOptions, consumer: { groupId: 'refund-notifier' } })],
@@ -112,7 +115,7 @@ it('T6, T7: records one notice per refund, and parks requests that cannot be pro
       for (const id of added) recorded.add(id);
       return { recorded: added, duplicates: ids.length - added.length };
     },
-    async parkRecords(failures: readonly FailedRecord[]) {
+    async parkRecords(failures: Parameters<DeadLetterRepository['parkRecords']>[0]) {
       for (const { record, code } of failures) parked.set(record.offset, code);
     },
   };

@@ -2,7 +2,13 @@ import { Inject, Injectable } from '@nestjs/common';
 import { refundEvents } from '@seatlog/booking';
 import type { ConsumedRecord, KafkaClient } from '@seatlog/kafka-client';
 import { InjectKafkaClient, KafkaBatch, type KafkaContext, OnKafkaEvent } from '@seatlog/kafka-nest';
-import { databaseHandlerOptions, type StoredPosition, StoredPositions, type Transaction } from '@seatlog/recovery';
+import {
+  type ConsumerPosition,
+  type ConsumerPositions,
+  databaseHandlerOptions,
+  StoredPositions,
+  type Transaction,
+} from '@seatlog/recovery';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -16,12 +22,12 @@ export const INBOX = 'refund-notifier';
 
 @Injectable()
 export class SeatEndingService {
-  readonly #position: StoredPosition<typeof refundEvents>;
+  readonly #position: ConsumerPosition<typeof refundEvents>;
 
   constructor(
-    positions: StoredPositions,
+    @Inject(StoredPositions) positions: ConsumerPositions,
     @InjectKafkaClient() kafka: KafkaClient,
-    private readonly recovery: MissingEndingsService,
+    @Inject(MissingEndingsService) private readonly recovery: Pick<MissingEndingsService, 'recover'>,
     private readonly metrics: SeatEndingMetrics,
     @Inject(CONFIGURATION) { CONSUMER_GROUP: group }: Pick<Configuration, 'CONSUMER_GROUP'>,
     @Inject(LOGGER) private readonly logger: Logger,

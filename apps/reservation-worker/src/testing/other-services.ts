@@ -5,6 +5,7 @@ import type { KafkaClient } from '@seatlog/kafka-client';
 import { type PositionRepository, RestoreWatch, StoredPositions, workersOf } from '@seatlog/recovery';
 import { type Logger, Registry } from '@seatlog/service';
 import { DuePaymentsService } from '../../../fulfilment/src/payments/due-payments.service.ts';
+import { PaymentTraces } from '../../../fulfilment/src/payments/payment-traces.ts';
 import { SeatEndingMetrics } from '../../../fulfilment/src/seat-endings/seat-ending-metrics.ts';
 import { SeatEndingService } from '../../../fulfilment/src/seat-endings/seat-ending.service.ts';
 
@@ -25,8 +26,8 @@ export function startFulfilment(repository: PositionRepository, client: KafkaCli
   const positions = new ListedPositions(repository, watch, new Registry(), logger);
   const metrics = new SeatEndingMetrics(new Registry());
   const settings = { CONSUMER_GROUP: 'refund-notifier' };
-  const endings = new SeatEndingService(positions, client, {} as never, metrics, settings, logger);
-  const payments = new DuePaymentsService(positions, client, { wake() {} } as never);
+  const endings = new SeatEndingService(positions, client, { recover() {} }, metrics, settings, logger);
+  const payments = new DuePaymentsService(positions, client, { traces: new PaymentTraces(), wake() {} });
   const mail = { name: 'mail', group: 'mail', topic: paymentEvents, onDeleted: 'skip' } as const;
   positions.create(client, { ...mail, replay: (_records, store) => store(async () => {}) });
   return { watch, positions, endings, payments };

@@ -14,4 +14,9 @@ export type { ParkingRules, Transaction } from './positions/parking.ts';
 export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
 export { skipMissingRecords } from './positions/skip-records.ts';
 export { StoredPosition } from './positions/stored-position.ts';
-export { databaseHandlerOptions, StoredPositions } from './positions/stored-positions.ts';
+export {
+  type ConsumerPosition,
+  type ConsumerPositions,
+  databaseHandlerOptions,
+  StoredPositions,
+} from './positions/stored-positions.ts';

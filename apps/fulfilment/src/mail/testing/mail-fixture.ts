@@ -1,12 +1,12 @@
 /** The mail services with a real database, Redis and mail server. A test plays the consumer and the settlement. */
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { callbackify } from 'node:util';
-import type { PlacedOrder } from '@seatlog/booking';
+import { type PaymentEvent, paymentEvents, type PlacedOrder } from '@seatlog/booking';
 import { ContactRepository, MailRepository, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, type DatabaseFixture, orderOf, until } from '@seatlog/booking-database/testing';
+import type { ConsumerPositions } from '@seatlog/recovery';
 import { positionWith } from '@seatlog/recovery/testing';
 import { connectRedis, LinkRequests, MailCounts, PendingContacts, type RedisClient } from '@seatlog/seat-lock';
 import { createLogger, Registry } from '@seatlog/service';
@@ -15,6 +15,7 @@ import { testRedis } from '@seatlog/test-services';
 import PostalMime, { type Email } from 'postal-mime';
 import { SMTPServer } from 'smtp-server';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
+import { paymentEventFields, recordsOf, unusedClient } from '../../testing/samples.ts';
 import { mailSchema } from '../configuration.ts';
 import { LinkRequestsService } from '../link-requests.service.ts';
 import { MailDeliveryService } from '../mail-delivery.service.ts';
@@ -111,8 +112,8 @@ async function start(smtpUrl?: string): Promise<void> {
     logger,
   );
   const repositories = { contacts: new ContactRepository(stored.database), mails };
-  const position = positionWith((work) => work(repositories));
-  service = new MailService({ create: () => position } as never, {} as never, mailRedis, delivery);
+  const positions: ConsumerPositions = { create: () => positionWith((work) => work(repositories)) };
+  service = new MailService(positions, resources.use(unusedClient()), mailRedis, delivery);
   links = new LinkRequestsService(repositories.contacts, mails, mailRedis, delivery, configuration, logger);
   delivery.onApplicationBootstrap();
   // Saves the poll interval after each change that a test makes in the database.
@@ -139,8 +140,8 @@ export function useMailFixture(startOwnServer?: () => Promise<string>): void {
 }
 
 export const changeEvent = (values: object) => stored.database.updateTable('events').set(values).execute();
-export const consume = (...events: readonly object[]) =>
-  service.requestMails(events.map((value) => ({ value })) as never, { signal: new AbortController().signal });
+export const consume = (...events: readonly PaymentEvent[]) =>
+  service.requestMails(recordsOf(paymentEvents, events), { signal: new AbortController().signal });
 export const statusesOf = async ({ orderId }: PlacedOrder) =>
   (await mails.ofOrder(orderId)).map(({ status }) => status).join();
 export const hasStatus = (order: PlacedOrder, statuses: string) =>
@@ -154,8 +155,7 @@ export async function place(email: string | null, name = 'Anna Müller', isFree 
   const order = isFree ? { ...priced, seats: priced.seats.map((seat) => ({ ...seat, amount: 0 })) } : priced;
   await pending.put(order.orderId, { name, email });
   await stored.apply(...created(order));
-  const { orderId, eventId } = order;
-  return { order, record: { type: 'CaptureRequested', messageId: randomUUID(), orderId, eventId } };
+  return { order, record: { ...paymentEventFields(order), type: 'CaptureRequested' } as const };
 }
 
 export async function capture({ orderId, eventId, userId, currency }: PlacedOrder): Promise<void> {

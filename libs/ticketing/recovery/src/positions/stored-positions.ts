@@ -18,6 +18,13 @@ export const databaseHandlerOptions = {
   onFailure: 'pause',
 } as const;
 
+export type ConsumerPosition<T extends AnyTopic> = Pick<StoredPosition<T>, 'consume'>;
+
+/** What a consumer needs of `StoredPositions`. */
+export interface ConsumerPositions {
+  create<T extends AnyTopic>(client: KafkaClient, options: StoredPositionOptions<T>): ConsumerPosition<T>;
+}
+
 /** Creates the stored positions of a service's consumers, and starts and stops them with the service. */
 export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #repository: PositionRepository;
