@@ -45,7 +45,10 @@ prototype.transaction = function (body, options) {
   const fault = nextFault;
   nextFault = undefined;
   if (fault === 'kill') {
-    const die = async (): Promise<never> => fail('SIGKILL') as never;
+    const die = async (): Promise<never> => {
+      fail('SIGKILL');
+      throw new Error('The process has survived SIGKILL');
+    };
     return transaction((sender) => body({ ...withCommit(sender, die), sendAll: die }), options);
   }
   if (fault !== 'pause') return transaction(body, options);

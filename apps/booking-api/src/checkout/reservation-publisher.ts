@@ -36,7 +36,7 @@ export class ReservationPublisher {
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<CheckoutSettings, 'PARTITION_KEY' | 'PUBLISH_LINGER_MS'>,
     @Inject(LOGGER) private readonly logger: Logger,
-    private readonly load: ProcessLoad = new ProcessLoad(),
+    @Inject(ProcessLoad) private readonly load: Pick<ProcessLoad, 'isUnderPressure'> = new ProcessLoad(),
   ) {
     this.#groups = new PublishGroups(configuration.PUBLISH_LINGER_MS ?? 0, systemTimers);
   }

@@ -14,7 +14,7 @@ export interface ReadOptions {
 
 /** Lets the buyers of a busy shop share their statements, because reading a hundred orders costs little more than one. */
 export class OrderReads<Order extends { readonly orderId: string }> {
-  readonly #load: ProcessLoad;
+  readonly #load: Pick<ProcessLoad, 'isUnderPressure'>;
   readonly #read: (orderIds: readonly string[]) => Promise<readonly Order[]>;
   readonly #batches = new SharedBatches(ORDERS_PER_READ, async (orderIds: readonly string[]) => {
     const orders = await this.#read(orderIds);
@@ -23,7 +23,10 @@ export class OrderReads<Order extends { readonly orderId: string }> {
   #lingering: Promise<void> | null = null;
   #singleReads = 0;
 
-  constructor(load: ProcessLoad, read: (orderIds: readonly string[]) => Promise<readonly Order[]>) {
+  constructor(
+    load: Pick<ProcessLoad, 'isUnderPressure'>,
+    read: (orderIds: readonly string[]) => Promise<readonly Order[]>,
+  ) {
     this.#load = load;
     this.#read = read;
   }

@@ -158,6 +158,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
     ],
   };
   const adapter = new HttpAdapter(shutdown);
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- NestJS declares its options as a class.
   const app = await NestFactory.create<NestFastifyApplication>(module, adapter, { abortOnError: false });
   shedLoad(adapter, { gates: app.get(Gates), health: app.get(HealthRegistry), onRejected: () => {} });
   await app.listen(0, HOST);

@@ -35,7 +35,8 @@ const PAYMENT = JSON.stringify({
 export function catalogueOf(
   eventId: string,
   seatIds: readonly string[],
-): Catalogue & Pick<CatalogueService, 'saleTimesOf' | 'isLoaded'> & { lookUp(): EventOnSale } {
+): Pick<Catalogue, 'find' | 'refresh'> &
+  Pick<CatalogueService, 'saleTimesOf' | 'isLoaded'> & { lookUp(): EventOnSale } {
   const entry: EventOnSale = {
     event: {
       eventId,

@@ -18,7 +18,7 @@ export function allowUploads(app: NestFastifyApplication): void {
   server.addHook('onRoute', (route) => {
     if (route.url !== '/api/events' && route.url !== '/api/events/preview') return;
     route.bodyLimit = MAX_UPLOAD_BYTES;
-    route.onRequest = (request, _reply, done) => done(operatorRefusal(request as never, OPERATOR_SECRET) ?? undefined);
+    route.onRequest = (request, _reply, done) => done(operatorRefusal(request, OPERATOR_SECRET) ?? undefined);
     route.preParsing = async (_request, _reply, body) => Readable.from(withFewValues(body), { objectMode: false });
   });
 }

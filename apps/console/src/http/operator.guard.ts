@@ -1,12 +1,15 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import { type CanActivate, type ExecutionContext, Inject, Injectable } from '@nestjs/common';
 import { hasBearerSecret } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
-import type { FastifyRequest } from 'fastify';
 import type { Configuration } from '../configuration.ts';
 import { ProblemException } from './problem.filter.ts';
 
 /** Returns null if the request has the operator secret. */
-export function operatorRefusal(request: FastifyRequest, secret: string | undefined): ProblemException | null {
+export function operatorRefusal(
+  request: { readonly headers: IncomingHttpHeaders },
+  secret: string | undefined,
+): ProblemException | null {
   if (hasBearerSecret(request.headers.authorization, secret)) return null;
   if (secret === undefined) {
     const hint = 'Start the console with OPERATOR_SECRET.';

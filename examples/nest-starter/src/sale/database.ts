@@ -1,7 +1,8 @@
-import type { Socket } from 'node:net';
+import assert from 'node:assert';
+import { Socket } from 'node:net';
 import { Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
 import { type Generated, Kysely, type KyselyConfig, PostgresDialect } from 'kysely';
-import { type Client, DatabaseError, Pool } from 'pg';
+import { Client, DatabaseError, Pool } from 'pg';
 import { config } from './config.js';
 import type { DecidedOrder, Decision } from './topics.js';
 
@@ -35,8 +36,9 @@ export function postgres({ deadlineMs }: { deadlineMs: number }): KyselyConfig {
     // Frees the locks of a service that has vanished.
     idle_in_transaction_session_timeout: deadlineMs,
     onConnect: (client): unknown => {
+      assert(client instanceof Client && client.connection.stream instanceof Socket);
       // A server that hangs enforces no timeout, and its connection looks healthy for minutes. So close a silent one.
-      const socket = (client as Client).connection.stream as Socket;
+      const socket = client.connection.stream;
       socket.setTimeout(deadlineMs, () => socket.destroy(new Error(`PostgreSQL was silent for ${deadlineMs} ms`)));
       client.on('error', (error) => Logger.warn(error.message, 'Database'));
       return client.query(`SET search_path TO "${config.SALE}", public`);

@@ -71,7 +71,7 @@ export { repositoryOf } from './connection/repository-of.ts';
 export { SharedBatches } from './connection/shared-batches.ts';
 export { withStatementTimeout } from './connection/statement-timeout.ts';
 export { Sweep } from './connection/sweep.ts';
-export { type BookingTransaction, inTransaction } from './connection/transaction.ts';
+export { type BookingTransaction, inTransaction, isTransaction } from './connection/transaction.ts';
 export { DeadLetterRepository } from './dead-letters/dead-letter-repository.ts';
 export { parkedKeyOf } from './dead-letters/parked-records.ts';
 export type { DeadLetter } from './dead-letters/read-dead-letters.ts';

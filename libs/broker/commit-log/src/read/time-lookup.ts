@@ -108,7 +108,7 @@ function isWithin(segment: LogSegment, range: OffsetRange): boolean {
 }
 
 function readBatch(segment: LogSegment, position: number): LocatedBatch {
-  let found: LocatedBatch | null = null;
+  let found = null as LocatedBatch | null;
   const { corruption } = walkBatches(
     segment.file,
     { from: position, to: segment.sizeBytes, expectedOffset: segment.baseOffset, depth: 'bodies' },

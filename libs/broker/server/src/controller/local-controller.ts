@@ -16,8 +16,8 @@ export class LocalController {
   }
 
   /** `done` may be called synchronously. */
-  send<Response, RequestIn>(
-    api: Api<unknown, Response, RequestIn, never>,
+  send<Response, RequestIn, ResponseIn>(
+    api: Api<unknown, Response, RequestIn, ResponseIn>,
     version: number,
     body: RequestIn,
     done: (outcome: PeerOutcome<Response>) => void,
@@ -29,7 +29,7 @@ export class LocalController {
     handle(api.readRequest(new ByteReader(request.toBytes()), version), contextOf(api.key, version), (result) => {
       const response = new ByteWriter();
       // The cast is safe: the handler belongs to this `api`.
-      api.writeResponse(response, version, (result ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }) as never);
+      api.writeResponse(response, version, (result ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }) as ResponseIn);
       done({ type: 'response', response: api.readResponse(new ByteReader(response.toBytes()), version) });
     });
   }

@@ -6,7 +6,7 @@
  * cannot start, if a promise rejection is not handled, or if the parent process has exited, the application shuts down
  * and the process ends with code 1.
  */
-import { type INestApplicationContext, ShutdownSignal, type Type } from '@nestjs/common';
+import { type INestApplicationContext, type NestApplicationOptions, ShutdownSignal, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
 import { ignoreTypeOfServiceErrors, watchParent } from '@seatlog/runtime';
@@ -59,7 +59,8 @@ export async function bootstrapService<T extends ServiceConfiguration>(
   const selected = 'select' in modules ? await modules.select(configuration) : [modules];
   const imports = [OperationsModule.forRoot({ name, configuration, logger, shutdown, tracing }), ...selected];
   const module = { module: ServiceModule, imports };
-  const options = { logger: new NestLogger(logger), abortOnError: false };
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- NestJS declares its options as a class.
+  const options: NestApplicationOptions = { logger: new NestLogger(logger), abortOnError: false };
   try {
     if (http === undefined) {
       app = await NestFactory.createApplicationContext(module, options);

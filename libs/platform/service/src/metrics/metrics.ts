@@ -40,8 +40,10 @@ class ProcessRegistry extends Registry {
     collectDefaultMetrics({ register: this, eventLoopUtilizationTimeout: UNPROMISED_INTERVAL_MS });
     for (const name of UNPROMISED) this.removeSingleMetric(name);
     // The library counts CPU time only from this call on.
-    for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
-      (this.getSingleMetric(`process_${name}_seconds_total`) as Counter).inc(micros / 1e6);
+    for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system })) {
+      const counter = this.getSingleMetric(`process_${name}_seconds_total`);
+      if (counter instanceof Counter) counter.inc(micros / 1e6);
+    }
     for (const name of SOCKET_GAUGES) {
       // Only Linux has the first one.
       const gauge = this.getSingleMetric(name) as { collect: () => void } | undefined;

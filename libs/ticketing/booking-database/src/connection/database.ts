@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { withTimeout } from '@seatlog/runtime';
 import { Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
@@ -42,7 +43,8 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
   const statementTimeoutMs = options.statementTimeoutMs ?? DEFAULT_STATEMENT_TIMEOUT_MS;
   const clientTimeoutMs = statementTimeoutMs + CLIENT_GRACE_MS;
   const failover = new FailoverWatch(options.url);
-  const prepare = async (client: pg.Client): Promise<void> => {
+  const prepare = async (client: pg.ClientBase): Promise<void> => {
+    assert(client instanceof pg.Client);
     // The statement that is running reports a broken connection.
     client.on('error', () => {});
     await failover.add(client);
@@ -58,7 +60,7 @@ export function openDatabase(options: DatabaseOptions): BookingDatabase {
     ...KEEP_ALIVE,
     types: bigintsAsNumbers,
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its type says void.
-    onConnect: (client) => withTimeout(clientTimeoutMs, () => prepare(client as pg.Client), READ_TIMEOUT),
+    onConnect: (client) => withTimeout(clientTimeoutMs, () => prepare(client), READ_TIMEOUT),
   });
   // Without a listener, the reset of an idle connection would end the process.
   pool.on('error', options.onIdleError ?? (() => {}));

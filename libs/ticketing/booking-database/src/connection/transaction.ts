@@ -8,6 +8,10 @@ export type BookingTransaction = Transaction<BookingSchema>;
 
 export const MAX_TRANSACTION_ATTEMPTS = 5;
 
+export function isTransaction(database: BookingDatabase): database is BookingTransaction {
+  return database.isTransaction;
+}
+
 /**
  * Runs `work` in a transaction at READ COMMITTED, and again after a deadlock or a concurrent change. `work` may
  * therefore run several times and must do nothing but execute statements on its transaction. If `database` is
@@ -17,7 +21,7 @@ export async function inTransaction<T>(
   database: BookingDatabase,
   work: (transaction: BookingTransaction) => Promise<T>,
 ): Promise<T> {
-  if (database.isTransaction) return work(database as BookingTransaction);
+  if (isTransaction(database)) return work(database);
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await database

@@ -10,6 +10,7 @@ import {
   isConflict,
   isLockTimeout,
   isLostConnection,
+  isTransaction,
   setsRevisions,
 } from '@seatlog/booking-database';
 import { type RawBuilder, sql } from 'kysely';
@@ -46,9 +47,9 @@ export async function inYieldingTransaction<T>(
   onWait: () => void,
   work: (yielding: YieldingTransaction) => Promise<T>,
 ): Promise<T> {
-  if (database.isTransaction) {
+  if (isTransaction(database)) {
     await sql`SELECT ${setsRevisions}`.execute(database);
-    return work({ transaction: database as BookingTransaction, maxIdle: () => sql`NULL` });
+    return work({ transaction: database, maxIdle: () => sql`NULL` });
   }
   let lostConnections = 0;
   let deadline: number | undefined;
