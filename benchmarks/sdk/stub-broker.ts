@@ -37,26 +37,20 @@ const streams = new Map<string, Stream>();
 function getStream(topic: string): Stream | null {
   const valueBytes = Number(CONSUME_TOPIC.exec(topic)?.[1] ?? 0);
   if (valueBytes === 0) return null;
-  let stream = streams.get(topic);
-  if (stream === undefined) {
+  return streams.getOrInsertComputed(topic, () => {
     const writer = new MemoryRecordsBuilder({ maxBytes: BATCH_BYTES });
     const value = Buffer.alloc(valueBytes, 'y');
     while (writer.append(Date.now(), null, value));
-    stream = { count: writer.recordCount, batch: writer.build() };
-    streams.set(topic, stream);
-  }
-  return stream;
+    return { count: writer.recordCount, batch: writer.build() };
+  });
 }
 
 function topicId(name: string): string {
-  let id = TOPIC_IDS.get(name);
-  if (id === undefined) {
+  return TOPIC_IDS.getOrInsertComputed(name, () => {
     const bytes = Buffer.alloc(16);
     bytes.writeInt32BE(TOPIC_IDS.size + 1, 12);
-    id = bytes.toString('base64url');
-    TOPIC_IDS.set(name, id);
-  }
-  return id;
+    return bytes.toString('base64url');
+  });
 }
 
 function resolveTopicName(topic: string, id: string): string {

@@ -8,7 +8,7 @@ export class Provider {
   async authorize(idempotencyKey: string, card: string): Promise<string | null> {
     if (card !== 'tok_ok') return null;
     const payment = `pay_${idempotencyKey}`;
-    if (!this.payments.has(payment)) this.payments.set(payment, 'authorized');
+    this.payments.getOrInsert(payment, 'authorized');
     return payment;
   }
 

@@ -16,14 +16,14 @@ export class StatisticsTable {
     const { eventId, minute } = totals;
     if (version === STATISTICS_VERSION) this.#hasVersion2 = true;
     else {
-      const minutes = this.#version1Minutes.get(eventId) ?? new Map<number, number>();
+      const minutes = this.#version1Minutes.getOrInsertComputed(eventId, () => new Map());
       const partition = Number(key.split('/').at(-1));
-      this.#version1Minutes.set(eventId, minutes.set(partition, Math.max(minute, minutes.get(partition) ?? 0)));
+      minutes.set(partition, Math.max(minute, minutes.get(partition) ?? 0));
     }
     for (const id of ordered ?? []) this.#counted.ordered.add(id);
     for (const id of cancelled ?? []) this.#counted.cancelled.add(id);
     if (ordered !== undefined || cancelled !== undefined) return;
-    this.#totals.set(eventId, (this.#totals.get(eventId) ?? new Map<string, MinuteTotals>()).set(key, totals));
+    this.#totals.getOrInsertComputed(eventId, () => new Map()).set(key, totals);
   }
 
   /** Takes note of a record of version 2 that is left out. */

@@ -6,9 +6,8 @@ export class MetricDescriptions {
   readonly #bySource = new Map<string, Map<string, readonly [type: string, help: string]>>();
 
   add(source: string, text: string): void {
-    const metrics = this.#bySource.get(source) ?? new Map();
-    this.#bySource.set(source, metrics);
-    for (const [, name = '', help, type] of text.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)/gm)) {
+    const metrics = this.#bySource.getOrInsertComputed(source, () => new Map());
+    for (const [, name = '', help = '', type = ''] of text.matchAll(/^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)/gm)) {
       if (source === 'broker' || !/^(nodejs|process)_/.test(name)) metrics.set(name, [type, help]);
     }
   }

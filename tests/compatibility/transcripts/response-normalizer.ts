@@ -112,13 +112,11 @@ export class ResponseNormalizer {
   }
 
   #placeholder(type: string, id: string): string {
-    const existing = this.#names.get(id);
-    if (existing !== undefined) return existing;
-    const count = (this.#counts.get(type) ?? 0) + 1;
-    this.#counts.set(type, count);
-    const name = `<${type} ${count}>`;
-    this.#names.set(id, name);
-    return name;
+    return this.#names.getOrInsertComputed(id, () => {
+      const count = (this.#counts.get(type) ?? 0) + 1;
+      this.#counts.set(type, count);
+      return `<${type} ${count}>`;
+    });
   }
 
   #batches(bytes: Uint8Array): NormalizedValue {

@@ -17,7 +17,7 @@ export async function startMailServer() {
     const mail = await text(stream);
     const isNotice = /^Subject: New date/m.test(mail);
     const ids = isNotice ? state.notices : state.tickets;
-    ids.set(to, (ids.get(to) ?? new Set<string>()).add(/^Message-ID:\s+(\S+)/im.exec(mail)?.[1] ?? mail));
+    ids.getOrInsertComputed(to, () => new Set()).add(/^Message-ID:\s+(\S+)/im.exec(mail)?.[1] ?? mail);
     state.received += 1;
     state.copies += Number(isNotice);
   };

@@ -150,15 +150,13 @@ export class SeatAllocator {
   /** Buyers who lose at the same time share one choice of a part, and one read. */
   #lookAhead(wish: SeatWish): Promise<void> {
     const key = `${wish.section} ${wish.price} ${wish.maxPrice}`;
-    const running = this.#lookaheads.get(key);
-    if (running !== undefined) return running;
-    const now = performance.now();
-    const count = now < this.#part.until ? Math.min(PARTS.maxCount, 2 * this.#part.count) : 1;
-    this.#part = { index: Math.floor(Math.random() * count), count, until: now + PARTS.keptMs };
-    const seats = this.#picker.candidates(wish, (seat) => this.#taken[seat] === 0, LOOKAHEAD, this.#part);
-    const reading = this.#read(seats).finally(() => this.#lookaheads.delete(key));
-    this.#lookaheads.set(key, reading);
-    return reading;
+    return this.#lookaheads.getOrInsertComputed(key, () => {
+      const now = performance.now();
+      const count = now < this.#part.until ? Math.min(PARTS.maxCount, 2 * this.#part.count) : 1;
+      this.#part = { index: Math.floor(Math.random() * count), count, until: now + PARTS.keptMs };
+      const seats = this.#picker.candidates(wish, (seat) => this.#taken[seat] === 0, LOOKAHEAD, this.#part);
+      return this.#read(seats).finally(() => this.#lookaheads.delete(key));
+    });
   }
 
   async #read(seats: readonly number[]): Promise<void> {

@@ -36,12 +36,11 @@ export class AcceptQueues {
   /** Notes that the socket has accepted a connection. Returns the longest time that this connection can have waited. */
   accept(listener: object): number {
     const now = this.#clock.monotonic();
-    const queue = this.#queues.get(listener) ?? {
+    const queue = this.#queues.getOrInsertComputed(listener, () => ({
       emptyAt: this.#turnEndedAt ?? Math.min(now, this.#nextTickAt),
       turn: 0,
-    };
+    }));
     queue.turn = this.#turn;
-    this.#queues.set(listener, queue);
     this.#followTurn();
     return now - queue.emptyAt;
   }

@@ -93,12 +93,12 @@ export class ClusterState {
   }
 
   #update(brokerId: number, report: ReplicaReport): void {
-    const reports: Reports = this.#partitions.get(keyOf(report)) ?? new Map();
+    const reports = this.#partitions.getOrInsertComputed(keyOf(report), () => new Map());
     const { lastTruncation } = report;
     if (lastTruncation !== null && lastTruncation.at !== reports.get(brokerId)?.lastTruncation?.at) {
       this.timeline.add(report, lastTruncation.at, { type: 'truncated', ...lastTruncation, brokerId });
     }
-    this.#partitions.set(keyOf(report), reports.set(brokerId, report));
+    reports.set(brokerId, report);
   }
 
   #remove(brokerId: number, name: PartitionName, now: number): void {

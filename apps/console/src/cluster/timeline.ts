@@ -13,9 +13,9 @@ export class Timeline {
   /** An event without a partition concerns all of them. Returns a function that replaces the event. */
   add(name: PartitionName | null, at: number, event: TimelineEvent): (updated: TimelineEvent) => void {
     const key = name === null ? ALL_PARTITIONS : keyOf(name);
-    const entries = this.#entries.get(key) ?? new Map<number, TimelineEntry>();
+    const entries = this.#entries.getOrInsertComputed(key, () => new Map());
     const id = ++this.#lastId;
-    this.#entries.set(key, entries.set(id, { ...event, id, at }));
+    entries.set(id, { ...event, id, at });
     if (entries.size > MAX_ENTRIES) entries.delete(Math.min(...entries.keys()));
     return (updated) => {
       if (entries.has(id)) entries.set(id, { ...updated, id, at });

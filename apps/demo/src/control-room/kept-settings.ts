@@ -11,7 +11,7 @@ export class KeptSettings {
   keep(settings: SaleSettings): void {
     this.#isDue = false;
     for (const name of IN_MEMORY) {
-      if (settings[name] !== undefined && !this.#kept.has(name)) this.#kept.set(name, settings[name]);
+      if (settings[name] !== undefined) this.#kept.getOrInsert(name, settings[name]);
     }
   }
 

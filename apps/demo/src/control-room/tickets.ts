@@ -115,8 +115,6 @@ export class Tickets {
   }
 
   #waitsAt(at: number): number[] {
-    const waits = this.#waits.get(endOfSecond(at)) ?? [];
-    this.#waits.set(endOfSecond(at), waits);
-    return waits;
+    return this.#waits.getOrInsert(endOfSecond(at), []);
   }
 }

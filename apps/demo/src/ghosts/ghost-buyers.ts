@@ -127,14 +127,12 @@ export class GhostBuyers {
   #hallOf(eventId: string): Hall {
     const { ticketFile: firstFile, eventId: firstId } = this.#options;
     const ticketFile = eventId === firstId ? firstFile : firstFile.replace(/(\.json)?$/, `-${eventId}.json`);
-    const hall = this.#halls.get(eventId) ?? {
+    return this.#halls.getOrInsertComputed(eventId, () => ({
       eventId,
       seatMap: new SeatMap(this.#api, eventId, this.#random),
       tickets: readTickets(ticketFile),
       ticketFile,
-    };
-    this.#halls.set(eventId, hall);
-    return hall;
+    }));
   }
 
   async #admitVisitors(): Promise<void> {

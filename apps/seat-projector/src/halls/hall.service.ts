@@ -214,14 +214,13 @@ export class HallService implements OnApplicationBootstrap, BeforeApplicationShu
   #visit(live: LiveHall): View {
     // A new stream would keep its connections open during the shutdown.
     if (this.#loop.signal.aborted && !this.#views.has(live)) throw new BookingProblem('SEAT_MAP_WARMING');
-    const view = this.#views.get(live) ?? {
+    const view = this.#views.getOrInsertComputed(live, () => ({
       plan: encodePlan(live.hall.createPlan()),
       stream: new EventStream({ snapshot: () => this.#snapshotOf(live) }),
       visitedAt: 0,
       publishedAt: -Infinity,
-    };
+    }));
     view.visitedAt = performance.now();
-    this.#views.set(live, view);
     return view;
   }
 

@@ -57,11 +57,7 @@ export class GroupMetadataManager {
   }
 
   getOrCreateGroup(groupId: string): ClassicGroup {
-    const existing = this.groups.get(groupId);
-    if (existing !== undefined) return existing;
-    const created = new ClassicGroup(groupId, null);
-    this.groups.set(groupId, created);
-    return created;
+    return this.groups.getOrInsertComputed(groupId, () => new ClassicGroup(groupId, null));
   }
 
   /** Returns whether an open transaction may change the offset of the partition. */

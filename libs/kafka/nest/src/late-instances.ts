@@ -16,7 +16,7 @@ export function classesCreatedBy(creator: object): ReadonlySet<Function> {
 
 function note(creator: object, instance: unknown): void {
   const type = instance?.constructor;
-  if (typeof type === 'function') classes.set(creator, (classes.get(creator) ?? new Set<Function>()).add(type));
+  if (typeof type === 'function') classes.getOrInsertComputed(creator, () => new Set()).add(type);
 }
 
 /** For a scoped factory, which Nest may call for the first time with a request. */

@@ -136,7 +136,8 @@ function symbolsOf(currency: string): ReadonlySet<string> {
       .format(1)
       .replaceAll(/[\d\s.]/g, '')
       .toUpperCase();
-  const known = symbols.get(currency) ?? new Set([currency, spell('symbol'), spell('narrowSymbol'), spell('name')]);
-  symbols.set(currency, known);
-  return known;
+  return symbols.getOrInsertComputed(
+    currency,
+    () => new Set([currency, spell('symbol'), spell('narrowSymbol'), spell('name')]),
+  );
 }

@@ -17,9 +17,8 @@ export class SeatIndex {
   /** Reports seats that appear twice, and names that differ only in letter case. Warns of names that look alike. */
   constructor(seats: readonly DraftSeat[], problems: Problems) {
     for (const seat of seats) {
-      const section = this.sections.get(seat.sectionLabel) ?? new Map<string, Row>();
-      const row = section.get(seat.rowLabel) ?? new Map<string, DraftSeat>();
-      this.sections.set(seat.sectionLabel, section.set(seat.rowLabel, row));
+      const section = this.sections.getOrInsertComputed(seat.sectionLabel, () => new Map());
+      const row = section.getOrInsertComputed(seat.rowLabel, () => new Map());
       const first = row.get(seat.seatLabel);
       if (seat.seatLabel === '') problems.add(seat, 'the seat has no number');
       else if (row.size === MAX_SEATS_PER_ROW)
@@ -98,8 +97,7 @@ function picker<Item = Row>(
         count(1);
         return [item];
       }
-      const runs = parsed.get(part) ?? parseLabelList(part);
-      parsed.set(part, runs);
+      const runs = parsed.getOrInsertComputed(part, parseLabelList);
       return runs.flatMap((run) => {
         const missing = [run.labelAt(0), run.labelAt(run.length - 1)].find((label) => !items.has(label));
         if (missing !== undefined) throw invalidValue(missing, `is not a ${kind}`, `it has ${listNames(items.keys())}`);

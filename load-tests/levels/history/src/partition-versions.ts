@@ -14,7 +14,7 @@ export class PartitionVersions {
   add(offset: number, value: number): void {
     const known = this.values[offset];
     if (known === undefined) this.values[offset] = value;
-    else if (known !== value) this.conflicts.set(offset, (this.conflicts.get(offset) ?? new Set<number>()).add(value));
+    else if (known !== value) this.conflicts.getOrInsertComputed(offset, () => new Set()).add(value);
   }
 
   nextAfter(offset: number): number {

@@ -12,9 +12,7 @@ export class PendingOffsets {
     const pending = this.#groups.getOrInsertComputed(groupId, () => new Map());
     for (const { topic, partition } of keys) {
       const key = keyOf(topic, partition);
-      const existing = pending.get(key);
-      if (existing === undefined) pending.set(key, { topic, partition, count: 1 });
-      else existing.count += 1;
+      pending.getOrInsert(key, { topic, partition, count: 0 }).count += 1;
     }
   }
 

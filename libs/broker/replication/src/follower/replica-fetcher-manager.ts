@@ -115,11 +115,10 @@ export class ReplicaFetcherManager {
   #fetcherFor({ identity, leaderId }: PartitionFollower): ReplicaFetcher {
     const fetcherId = fetcherIdOf(identity.topic, identity.partition, this.#options.numReplicaFetchers);
     const name = fetcherName(fetcherId, leaderId);
-    const existing = this.#fetchers.get(name);
-    if (existing !== undefined) return existing;
-    const fetcher = new ReplicaFetcher({ name, leaderId, fetcherId }, this.#options.settings);
-    this.#fetchers.set(name, fetcher);
-    return fetcher;
+    return this.#fetchers.getOrInsertComputed(
+      name,
+      () => new ReplicaFetcher({ name, leaderId, fetcherId }, this.#options.settings),
+    );
   }
 
   #fetcherByRequest(requestId: number): ReplicaFetcher | undefined {

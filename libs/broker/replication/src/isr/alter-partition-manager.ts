@@ -168,7 +168,7 @@ export class AlterPartitionManager {
 
   #retry({ proposals }: InFlightAlterPartition, reason: string, effects: AlterPartitionEffect[]): void {
     for (const [key, proposal] of proposals) {
-      if (!this.#unsentProposals.has(key)) this.#unsentProposals.set(key, proposal);
+      this.#unsentProposals.getOrInsert(key, proposal);
     }
     effects.push(logLine('warn', `AlterPartition failed (${reason}); retrying`));
     this.#backOff(effects);

@@ -102,8 +102,7 @@ export class FetchSession implements PartitionSession {
     const partition = new CachedPartition(this, topic, requested);
     this.#size += 1;
     if (this.id === NO_FETCH_SESSION) return partition;
-    const partitions = this.#byTopic.get(topic) ?? new Map<number, CachedPartition>();
-    this.#byTopic.set(topic, partitions.set(requested.partition, partition));
+    this.#byTopic.getOrInsertComputed(topic, () => new Map()).set(requested.partition, partition);
     return partition;
   }
 

@@ -292,15 +292,12 @@ export class BrokerMetadataPublisher {
   }
 
   #topicConfig(image: MetadataImage, topic: string): TopicConfig {
-    let config = this.#topicConfigs.get(topic);
-    if (config === undefined) {
-      config = topicConfigOf(
+    return this.#topicConfigs.getOrInsertComputed(topic, () =>
+      topicConfigOf(
         this.#options.config,
         configsOf(image, ResourceType.TOPIC, topic),
         dynamicConfigsOf(image, this.#options.nodeId),
-      );
-      this.#topicConfigs.set(topic, config);
-    }
-    return config;
+      ),
+    );
   }
 }

@@ -207,14 +207,12 @@ export class FetcherConnections {
   }
 
   #channelOf({ name, fetcherId }: FetcherIdentity): PeerChannel {
-    const existing = this.#channels.get(name);
-    if (existing !== undefined) return existing;
-    const { nodeId, network, clock, timers, log } = this.#options;
-    const clientId = `broker-${nodeId}-fetcher-${fetcherId}`;
-    // Safe, because the log copies the records before the response callback returns.
-    const channel = peerChannel({ name, clientId, network, clock, timers, log, reusesResponseMemory: true });
-    this.#channels.set(name, channel);
-    return channel;
+    return this.#channels.getOrInsertComputed(name, () => {
+      const { nodeId, network, clock, timers, log } = this.#options;
+      const clientId = `broker-${nodeId}-fetcher-${fetcherId}`;
+      // Safe, because the log copies the records before the response callback returns.
+      return peerChannel({ name, clientId, network, clock, timers, log, reusesResponseMemory: true });
+    });
   }
 
   #peer(brokerId: number): Peer | null {

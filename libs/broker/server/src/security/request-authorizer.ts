@@ -26,10 +26,10 @@ export function brokerAuthorizer({
   const authorizers = new WeakMap<object, StandardAuthorizer>();
   const currentAuthorizer = (): StandardAuthorizer => {
     const { acls } = metadata.image;
-    const authorizer =
-      authorizers.get(acls) ?? new StandardAuthorizer(acls.values(), values['allow.everyone.if.no.acl.found']);
-    authorizers.set(acls, authorizer);
-    return authorizer;
+    return authorizers.getOrInsertComputed(
+      acls,
+      () => new StandardAuthorizer(acls.values(), values['allow.everyone.if.no.acl.found']),
+    );
   };
   return (api, handle) => {
     const rule = ruleOf(api);

@@ -424,9 +424,7 @@ export class ReservationLedger {
 
   #index(reservation: StoredReservation): void {
     const { reservationId, orderId, seatId, epoch } = reservation;
-    const idsOfOrder = this.#idsByOrder.get(orderId);
-    if (idsOfOrder === undefined) this.#idsByOrder.set(orderId, new Set([reservationId]));
-    else idsOfOrder.add(reservationId);
+    this.#idsByOrder.getOrInsertComputed(orderId, () => new Set()).add(reservationId);
     this.#reservations.set(reservationId, reservation);
     this.#lastEpochBySeat.set(seatId, Math.max(epoch, this.#lastEpochBySeat.get(seatId) ?? 0));
     if (isLive(reservation)) this.#liveBySeat.set(seatId, reservation);

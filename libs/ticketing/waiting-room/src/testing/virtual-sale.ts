@@ -153,8 +153,7 @@ export class VirtualSale {
 
   #after(seconds: number, action: () => void): void {
     const at = this.#now + TICK_MS * Math.max(1, Math.round((1000 * seconds) / TICK_MS));
-    if (!this.#due.has(at)) this.#due.set(at, []);
-    this.#due.get(at)?.push(action);
+    this.#due.getOrInsert(at, []).push(action);
   }
 
   #request(step: Step, then: () => void): void {
