@@ -21,9 +21,9 @@ jobs:
     timeout-minutes: 40
     steps:
       # The upgrade needs the commit of the last release.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version-file: .nvmrc, cache: npm }
       - run: npm run deployment -- check
       - if: failure()
@@ -36,8 +36,8 @@ jobs:
     env:
       TEST_SERVICES: containers
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version-file: .nvmrc, cache: npm }
       - uses: ./.github/actions/test-programs
       - run: npm run test:all
@@ -56,11 +56,11 @@ jobs:
           # Ubuntu 22.04 has Redis 6.0. It runs as a container, because GitHub retires the runners of old releases.
           - { os: ubuntu-24.04, container: 'ubuntu:22.04' }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       # Node.js needs this library, which the image of Ubuntu lacks.
       - if: matrix.container
         run: apt-get update && apt-get install --yes libatomic1
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version-file: .nvmrc }
       - if: runner.os == 'macOS'
         run: brew install redis
