@@ -55,8 +55,7 @@ const projects = readManifest('.')
     return { folder, group, manifest };
   });
 
-const escapePath = (text) => text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
-const within = (folders) => `^(${folders.map(escapePath).join('|')})\\/`;
+const within = (folders) => `^(${folders.map(RegExp.escape).join('|')})\\/`;
 const anyProject = within(projects.map(({ folder }) => folder));
 const isTest = '(\\.test\\.ts$|(?<!^libs)\\/testing(\\/|\\.ts$))';
 
@@ -67,11 +66,13 @@ function declaredFolders({ folder, manifest }, ...fields) {
 
 /** Projects inside `folder`, which have rules of their own. */
 const nested = (folder) =>
-  projects.filter((other) => other.folder.startsWith(`${folder}/`)).map((other) => `^${escapePath(other.folder)}\\/`);
+  projects
+    .filter((other) => other.folder.startsWith(`${folder}/`))
+    .map((other) => `^${RegExp.escape(other.folder)}\\/`);
 
 const projectRules = projects.flatMap((project) => {
   const { folder, group } = project;
-  const from = `^${escapePath(folder)}\\/`;
+  const from = `^${RegExp.escape(folder)}\\/`;
   const foreignGroups = projects.filter((other) => !groups[group].includes(other.group));
   return [
     {
@@ -152,7 +153,7 @@ export default {
         'Applications run as processes. The command line starts the demo, and the simulated servers of the web pages are made for tests.',
       severity: 'error',
       from: {
-        path: `^(${projects.map(({ folder }) => escapePath(folder)).join('|')}|scripts)\\/`,
+        path: `^(${projects.map(({ folder }) => RegExp.escape(folder)).join('|')}|scripts)\\/`,
       },
       to: {
         path: '^apps\\/',

@@ -3,7 +3,6 @@
  *
  * Other figures scale roughly with it, so it shows what they would be on another machine.
  */
-import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 import { startChild } from './runner/child.ts';
 import { timed } from './runner/process-cpu.ts';
@@ -23,7 +22,7 @@ const REQUEST = {
 } as const;
 
 readArguments('yardstick');
-await using server = await startChild([fileURLToPath(new URL('./yardstick/echo-server.ts', import.meta.url))]);
+await using server = await startChild([`${import.meta.dirname}/yardstick/echo-server.ts`]);
 const pool = new Pool(`http://127.0.0.1:${server.port}`, { connections: CONNECTIONS });
 const send = async (): Promise<void> => {
   for (let sent = 0; sent < REQUESTS_PER_CONNECTION; sent += 1) await (await pool.request(REQUEST)).body.dump();

@@ -1,7 +1,6 @@
-import { fileURLToPath } from 'node:url';
 import { type Child, startChild } from '../runner/child.ts';
 
-const MAIN = fileURLToPath(new URL('../../apps/broker/src/main.ts', import.meta.url));
+const MAIN = `${import.meta.dirname}/../../apps/broker/src/main.ts`;
 
 /**
  * Starts a broker on free ports. `directory` contains its log directory; `settings` override the defaults of the

@@ -15,7 +15,7 @@ it('runs the producer example in the README', async () => {
   const { outputText } = ts.transpileModule(code, {
     compilerOptions: {
       module: ts.ModuleKind.ESNext,
-      target: ts.ScriptTarget.ES2024,
+      target: ts.ScriptTarget.ES2025,
       experimentalDecorators: true,
       emitDecoratorMetadata: true,
     },

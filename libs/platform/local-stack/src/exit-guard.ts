@@ -6,12 +6,13 @@
  * Signals are handled only if there is no other listener. A command that needs an ordered shutdown installs its own
  * listener, stops its stack and exits; remaining children are ended here.
  */
+import { convertProcessSignalToExitCode } from 'node:util';
 import { processStartTime } from './process-identity.ts';
 
 /** Time that children have to stop while this process exits. */
 const EXIT_GRACE_MS = 3_000;
 const POLL_INTERVAL_MS = 10;
-const SIGNALS = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 } as const;
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const guarded = new Map<number, NodeJS.Signals>();
 let installed = false;
@@ -27,9 +28,9 @@ function install(): void {
   if (installed) return;
   installed = true;
   process.on('exit', endAll);
-  for (const [name, number] of Object.entries(SIGNALS) as [keyof typeof SIGNALS, number][]) {
+  for (const name of SIGNALS) {
     process.on(name, () => {
-      if (process.listenerCount(name) === 1) process.exit(128 + number);
+      if (process.listenerCount(name) === 1) process.exit(convertProcessSignalToExitCode(name));
     });
   }
 }

@@ -1,13 +1,12 @@
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { InputError, readInputFile } from '@seatlog/runtime';
 import { endOf, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { MAX_EVENT_FILE_BYTES, MAX_PLAN_BYTES } from './limits.ts';
 import { type ParsedEvent, parseEvent, PlanMismatchError } from './parse-event.ts';
 import { EventFileError, type FileProblem } from './problems.ts';
 
-export const DEMO_EVENTS_FOLDER = fileURLToPath(new URL('../../../../examples/events', import.meta.url));
+export const DEMO_EVENTS_FOLDER = join(import.meta.dirname, '../../../../examples/events');
 /** The year in the files of the demo. */
 const DEMO_YEAR = 2030;
 

@@ -9,9 +9,10 @@
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { constants, hostname, tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { convertProcessSignalToExitCode } from 'node:util';
 import type { Simulated } from '@seatlog/view-contracts';
 import { type ProcessExit, StackProcess } from '../managed-process.ts';
 import { FaultProxy } from '../network/fault-proxy.ts';
@@ -57,7 +58,7 @@ function processOf(environment: NodeJS.ProcessEnv, readyUrl: string): StackProce
 }
 
 function exitLike({ code, signal }: ProcessExit): never {
-  process.exit(code ?? 128 + constants.signals[signal ?? 'SIGKILL']);
+  process.exit(code ?? convertProcessSignalToExitCode(signal ?? 'SIGKILL'));
 }
 
 async function prepareProcess(): Promise<StackProcess> {
