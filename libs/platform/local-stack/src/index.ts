@@ -39,7 +39,7 @@ export {
   type NodeStateResponse,
   type PartitionStateResponse,
 } from './cluster/node-state.ts';
-export { nodeEndpoint, NetworkFaults } from './network/network-faults.ts';
+export { ANY_CLIENT, nodeEndpoint, NetworkFaults } from './network/network-faults.ts';
 export { type RelayFault, SilentRelay } from './network/silent-relay.ts';
 export { startApp, type AppServer, localUrl } from './start-app.ts';
 export { buildApps } from './build-apps.ts';

@@ -148,9 +148,9 @@ describe('fault proxy', () => {
     expect(one.isClosed).toBe(false);
   });
 
-  it('F29: loses the response to one request and breaks the connection', async () => {
+  it.each(['producer', '*'])('F29: loses the response to one request of %s and breaks the connection', async (to) => {
     const { node, faults, peer } = await network();
-    const lost = faults.loseResponse({ from: 'node-2', to: 'producer', apiKey: PRODUCE });
+    const lost = faults.loseResponse({ from: 'node-2', to, apiKey: PRODUCE });
     const one = peer('producer');
     one.ask(1);
     await expect.poll(() => one.responses).toEqual([1]);

@@ -13,6 +13,9 @@ export type NetworkEndpoint = string;
 
 export const nodeEndpoint = (nodeId: number): NetworkEndpoint => `node-${nodeId}`;
 
+/** In a delay, a lost response or a corrupt request, it stands for every endpoint that is not a node. */
+export const ANY_CLIENT: NetworkEndpoint = '*';
+
 const NODE_CLIENT = /^(?:broker|raft-client|controller|node)-(\d+)(?:-|$)/;
 
 /** Nodes identify themselves by client ids in Kafka's format: `broker-2-fetcher-0`, `raft-client-2`. */
@@ -88,7 +91,8 @@ export class NetworkFaults {
 
   delayOf(from: NetworkEndpoint, to: NetworkEndpoint): number {
     const isBetweenNodes = from !== to && NODE_CLIENT.test(from) && NODE_CLIENT.test(to);
-    return (this.#delays.get(linkKey(from, to)) ?? 0) + (isBetweenNodes ? this.distanceMs : 0);
+    const delayMs = this.#delays.get(linkKey(from, to)) ?? this.#delays.get(linkKey(anyOf(from), anyOf(to))) ?? 0;
+    return delayMs + (isBetweenNodes ? this.distanceMs : 0);
   }
 
   /**
@@ -97,15 +101,16 @@ export class NetworkFaults {
    */
   takeLoss(from: NetworkEndpoint, to: NetworkEndpoint, apiKey: number): (() => void) | null {
     const index = this.#pendingLosses.findIndex(
-      ({ response }) => response.from === from && response.to === to && response.apiKey === apiKey,
+      ({ response }) => response.from === from && [to, anyOf(to)].includes(response.to) && response.apiKey === apiKey,
     );
     return index < 0 ? null : (this.#pendingLosses.splice(index, 1)[0]?.onLost ?? null);
   }
 
   /** For proxies: returns whether this request must be corrupted, and then removes the corruption from the list. */
   takeCorruption(from: NetworkEndpoint, to: NetworkEndpoint, apiKey: number): boolean {
-    const link = linkKey(from, to);
-    return this.#pendingCorruptions.get(link) === apiKey && this.#pendingCorruptions.delete(link);
+    return [linkKey(from, to), linkKey(anyOf(from), to)].some(
+      (link) => this.#pendingCorruptions.get(link) === apiKey && this.#pendingCorruptions.delete(link),
+    );
   }
 
   subscribe(listener: () => void): () => void {
@@ -117,6 +122,8 @@ export class NetworkFaults {
     for (const listener of this.#listeners) listener();
   }
 }
+
+const anyOf = (endpoint: NetworkEndpoint): NetworkEndpoint => (NODE_CLIENT.test(endpoint) ? endpoint : ANY_CLIENT);
 
 function linkKey(from: NetworkEndpoint, to: NetworkEndpoint): string {
   return `${from} > ${to}`;
