@@ -1,7 +1,5 @@
 /** The measuring tools alone, for programs that must start quickly or stay small. `index.ts` loads the whole lab. */
-export { arrivalSchedule } from './engine/generator/arrival-schedule.ts';
 export { type LatencyFigures, LatencyHistogram } from './engine/generator/latency-histogram.ts';
-export { CONNECTIONS_PER_TURN, OpenArrivals } from './engine/generator/open-arrivals.ts';
 export { RemoteObject, serveObject } from './engine/generator/remote-object.ts';
 export { CpuMeter, procNumber } from './engine/machine/process-cpu.ts';
 export { median } from './engine/statistics/median.ts';

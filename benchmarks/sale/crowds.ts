@@ -1,33 +1,38 @@
 /**
  * Sends the same crowds to the whole shop and to the minimal sale, in turns. Both use the same brokers and stores.
- * The minimal sale gets its orders through its driver. No buyer retries or asks for a status, unlike those of a study.
+ * The generator of the load tests sends both, to the minimal sale through its driver.
+ * No buyer retries or asks for a status, unlike those of a study.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { DriverCalls, FailedCall } from '@seatlog/load-tests';
+import { defaultSettings, type GeneratorResult, startGenerator } from '@seatlog/load-tests';
 import { programFile, repositoryRoot, until } from '@seatlog/local-stack';
-import { BookingApi } from '@seatlog/shop-client';
 import { thousands } from '../runner/report.ts';
 import { takeTurns } from '../runner/rounds.ts';
-import { type Sale, startSale } from './sale.ts';
-import { type CrowdResult, sendCrowd } from './send-crowd.ts';
+import { startSale } from './sale.ts';
 
-const PATIENCE_MS = 10_000;
+const CROWD = { crowd: 'on', patience: 10, mix: 'pairs=0' } as const;
 /** Lets both sellers finish the work of their start, or of the previous crowd. */
 const PAUSE_MS = 5000;
 const SETTLING = { intervalMs: 500, timeoutMs: 300_000 };
 const MINIMAL_SALE = path.join(repositoryRoot, 'examples', 'minimal-sale');
 
 interface Seller {
-  /** Orders the next free seat on a new connection. Returns the status of the response, or null if there is none. */
-  readonly order: () => Promise<number | null>;
+  readonly offer: (rate: number, seconds: number) => Promise<GeneratorResult>;
   readonly countCaptured: () => Promise<number>;
 }
 
-interface Turn extends CrowdResult {
+interface Turn {
+  readonly offeredPerSecond: number;
+  readonly acceptedPerSecond: number;
+  readonly accepted: number;
+  /** Includes buyers whom the generator could not send in time. */
+  readonly noResponse: number;
+  /** Of accepted and refused buyers, from the time at which each was due. */
+  readonly waitMs: { readonly p50: number; readonly p99: number };
   /** From the end of the crowd until its last order is confirmed and captured. */
   readonly settledMs: number;
 }
@@ -40,10 +45,10 @@ export interface CrowdsReport {
 
 /** Sends one crowd for each rate. Throws if the audit of the shop finds anything. */
 export async function measureCrowds(rates: readonly number[], seconds: number): Promise<CrowdsReport> {
+  const seats = rates.reduce((sum, rate) => sum + Math.ceil(rate * seconds), 0);
   await using sale = await startSale({
-    seats: 1,
-    spareSeats: rates.reduce((sum, rate) => sum + Math.ceil(rate * seconds), 0),
-    settings: { crowd: 'on' },
+    seats,
+    settings: CROWD,
     seatMap: true,
     console: {},
     paymentSimulator: {},
@@ -57,7 +62,29 @@ export async function measureCrowds(rates: readonly number[], seconds: number): 
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exampleUrl = /http:\S+/.exec(String(await once(example.stdout, 'data')))?.[0] ?? '';
-  const sellers = [wholeShop(sale), await minimalSale(exampleUrl)];
+  await using generator = startGenerator(true);
+  const venue = { event: { eventId: 'minimal' }, seatIds: Array.from({ length: seats }, (_, index) => `${index + 1}`) };
+  await generator.call('prepare', {
+    settings: { ...defaultSettings, ...CROWD },
+    bookingApiUrl: exampleUrl,
+    driver: path.join(MINIMAL_SALE, 'driver.ts'),
+    venues: { 'warm-up': venue, measurement: venue },
+    sessions: 0,
+    seed: 1,
+  });
+  const sellers: Seller[] = [
+    {
+      offer: (...crowd) => sale.offer(...crowd),
+      countCaptured: () => sale.count("payments WHERE status = 'CAPTURED'"),
+    },
+    {
+      offer: (...crowd) => generator.call('offer', 'measurement', ...crowd),
+      async countCaptured() {
+        const payments = (await (await fetch(`${exampleUrl}/payments`)).json()) as Record<string, string>;
+        return Object.values(payments).filter((status) => status === 'captured').length;
+      },
+    },
+  ];
   const pairs = await Array.fromAsync(rates, (rate, round) =>
     takeTurns(sellers, round, (seller) => measureTurn(seller, rate, seconds)),
   );
@@ -68,53 +95,26 @@ export async function measureCrowds(rates: readonly number[], seconds: number): 
 }
 
 /** A turn lasts until its orders are captured, so that their work does not slow down the other seller. */
-async function measureTurn({ order, countCaptured }: Seller, rate: number, seconds: number): Promise<Turn> {
+async function measureTurn({ offer, countCaptured }: Seller, rate: number, seconds: number): Promise<Turn> {
   await sleep(PAUSE_MS);
   const before = await countCaptured();
   const endsAt = performance.now() + 1000 * seconds;
-  const crowd = await sendCrowd(order, rate, seconds);
-  await until('all payments are captured', async () => (await countCaptured()) >= before + crowd.accepted, SETTLING);
-  return { ...crowd, settledMs: performance.now() - endsAt };
-}
-
-function wholeShop({ endpoints, eventId, spareSeatIds, count }: Sale): Seller {
-  const api = new BookingApi(endpoints.bookingApiUrl, 1);
-  let buyers = 0;
+  const { counts, figures, sellingMs, toAnswer } = await offer(rate, seconds);
+  await until('all payments are captured', async () => (await countCaptured()) >= before + counts.acked, SETTLING);
   return {
-    async order() {
-      const seatIds = spareSeatIds.slice(buyers, buyers + 1);
-      buyers += 1;
-      const userId = `buyer-${buyers}`;
-      const buyer = api.forBuyer(PATIENCE_MS);
-      const request = { userId, idempotencyKey: userId, session: '', eventId, seatIds, card: 'good' } as const;
-      const { status } = await buyer.reserveAndWait(request);
-      await buyer.destroy();
-      return status;
-    },
-    countCaptured: () => count("payments WHERE status = 'CAPTURED'"),
-  };
-}
-
-async function minimalSale(url: string): Promise<Seller> {
-  const driver = await DriverCalls.load(path.join(MINIMAL_SALE, 'driver.ts'), url);
-  let buyers = 0;
-  return {
-    async order() {
-      buyers += 1;
-      const id = await driver.order({ seat: buyers, buyer: `buyer-${buyers}`, key: String(buyers) }, PATIENCE_MS);
-      return id instanceof FailedCall ? id.response.status : id === null ? 409 : 202;
-    },
-    async countCaptured() {
-      const payments = (await (await fetch(`${url}/payments`)).json()) as Record<string, string>;
-      return Object.values(payments).filter((status) => status === 'captured').length;
-    },
+    offeredPerSecond: rate,
+    acceptedPerSecond: (1000 * counts.acked) / sellingMs,
+    accepted: counts.acked,
+    noResponse: (figures['noResponseBuyers'] ?? 0) + counts.dropped,
+    waitMs: { p50: toAnswer.p50, p99: toAnswer.p99 },
+    settledMs: performance.now() - endsAt,
   };
 }
 
 /** The first row is the header. */
 export function crowdRows({ shop, minimal }: CrowdsReport): string[][] {
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-  const waits = ({ waitMs }: CrowdResult): string => `${seconds(waitMs.p50)} / ${seconds(waitMs.p99)}`;
+  const waits = ({ waitMs }: Turn): string => `${seconds(waitMs.p50)} / ${seconds(waitMs.p99)}`;
   const rows = shop.map((crowd, index) => {
     const peer = minimal[index] ?? crowd;
     const own = [crowd.offeredPerSecond, crowd.acceptedPerSecond, crowd.noResponse].map(thousands);

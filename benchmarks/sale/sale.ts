@@ -16,6 +16,7 @@ import type { StackEndpoints, TicketingOptions } from '@seatlog/ticketing-stack'
 import { temporaryFolder } from '../runner/temporary-folder.ts';
 import type { ShopMethods } from './shop-main.ts';
 
+const EVENT_ID = 'benchmark';
 /** The buyers share these sessions. With a session each, their lists of orders would take more memory in Redis. */
 const SESSIONS = 2000;
 /** Further seats belong to further events, which are sold one after another. */
@@ -29,8 +30,6 @@ export interface SaleOptions
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
   readonly seats: number;
-  /** Further seats, which the generator does not order. */
-  readonly spareSeats?: number;
   readonly settings?: Partial<Settings>;
 }
 
@@ -39,7 +38,6 @@ export interface Sale extends AsyncDisposable {
   readonly eventId: string;
   /** The first event and the further ones. */
   readonly eventIds: readonly string[];
-  readonly spareSeatIds: readonly string[];
   readonly pids: ReadonlyMap<string, number>;
   /** `rows` is a table of the database, with or without a WHERE clause. */
   readonly count: (rows: string) => Promise<number>;
@@ -60,22 +58,18 @@ export async function startShop(
 }
 
 export async function startSale(options: SaleOptions): Promise<Sale> {
-  const { checkout = repositoryRoot, seats, spareSeats = 0, settings: changes, ...shopOptions } = options;
+  const { checkout = repositoryRoot, seats, settings: changes, ...shopOptions } = options;
   await using resources = new AsyncDisposableStack();
   const seatsPerEvent = Math.min(seats, MAX_SEATS_PER_EVENT);
-  const first = createVenue('benchmark', seatsPerEvent + spareSeats);
-  const venues = [
-    { ...first, seatIds: first.seatIds.slice(0, seatsPerEvent) },
-    ...Array.from({ length: Math.ceil(seats / seatsPerEvent) - 1 }, (_, index) =>
-      createVenue(`benchmark-${index + 2}`, seatsPerEvent),
-    ),
-  ];
+  const venues = Array.from({ length: Math.ceil(seats / seatsPerEvent) }, (_, index) =>
+    createVenue(index === 0 ? EVENT_ID : `${EVENT_ID}-${index + 1}`, seatsPerEvent),
+  );
   const events = venues.map(({ event }) => event);
   const { shop, endpoints, pids } = await startShop(checkout, { events, brokers: 3, ...shopOptions }, resources);
   const { bookingApiUrl } = endpoints;
 
-  const generator = resources.use(startGenerator());
   const settings = { ...defaultSettings, mix: 'pairs=0', connections: 4096, ...changes };
+  const generator = resources.use(startGenerator(settings.crowd === 'on'));
   let seatsLeft = 0;
   const openNextEvent = async (): Promise<void> => {
     const venue = venues.shift();
@@ -90,9 +84,8 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const owned = resources.move();
   return {
     endpoints,
-    eventId: first.event.eventId,
+    eventId: EVENT_ID,
     eventIds: events.map(({ eventId }) => eventId),
-    spareSeatIds: first.seatIds.slice(seatsPerEvent),
     pids,
     async count(rows) {
       return Number((await query(endpoints.databaseUrl, `SELECT count(*) FROM ${rows}`)).rows[0]?.['count']);

@@ -11,7 +11,9 @@ rate: 5
 const plan = (text: string) => planStudy(parseStudy(text, 'study.yaml'), { overrides: [], command: 'seatlog load' });
 
 it('the file of a run repeats its service, from any folder', () => {
-  const { load } = plan(`${STUDY}topic: orders\nworkers: 2\nfault: [kill:worker-2@1s, kill-api]`).plan;
+  const { load } = plan(
+    `${STUDY}topic: orders\nworkers: 2\nfault: [kill:worker-2@1s, kill-api, stall-postgres, lost-responses]`,
+  ).plan;
   expect(load?.service).toEqual({ folder: process.cwd(), commands: { api: 'npm start', worker: 'npm run worker' } });
   expect(plan(load?.file ?? '').plan.load).toEqual(load);
 });
@@ -19,7 +21,7 @@ it('the file of a run repeats its service, from any folder', () => {
 it.each([
   ['fault: kill:relay', /line 4: Cannot kill relay. Available processes: broker-1, api, worker, postgres, redis\./],
   ['fault: kill-leader', /line 4: The fault kill-leader needs the topic/],
-  ['fault: stall-postgres', /line 4: .* needs Seatlog's shop/],
+  ['fault: provider-outage', /line 4: .* needs Seatlog's shop/],
   ['key: event', /line 4: --key cannot be used with --driver/],
   ['profile: page', /line 4: --profile page needs Seatlog's shop/],
   ['group: workers', /line 4: --group needs --topic/],

@@ -308,9 +308,9 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       now: Date.now,
       emit: () => {},
     });
-    const { crowd, counts, failedBuyers } = await generator.offer('measurement', 30, 2);
+    const { figures, counts, failedBuyers } = await generator.offer('measurement', 30, 2);
     expect(failedBuyers).toEqual([]);
-    expect(crowd).toMatchObject({
+    expect(figures).toMatchObject({
       queuedBuyers: counts.started,
       soldOutBuyers: counts.started - counts.acked,
     });

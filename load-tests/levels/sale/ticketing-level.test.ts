@@ -65,3 +65,9 @@ it.each(['fans', 'page', 'queue'])('with the profile %s, faults can come after t
   const settings = level.normalize(settingsWith({ profile, fault: 'kill-leader@14s+kill-worker:3@2m' }), {});
   expect(saleFaults(settings).map(({ atMs }) => atMs)).toEqual([14_000, 120_000, 122_500, 125_000]);
 });
+
+it('the plan of a test includes a fault that outlasts the arrivals, and a backlog', () => {
+  const estimate = (change: object) => level.estimateSeconds(settingsWith({ rate: 10, seconds: 10, ...change }));
+  expect(estimate({ fault: 'pause:outbox-relay:60s@1s' })).toBeGreaterThan(61);
+  expect(estimate({ 'work-per-seat': 1000, workers: 2, key: 'event', mix: 'pairs=0' })).toBeGreaterThan(100);
+});

@@ -23,17 +23,17 @@ import type { ShopAccess } from './trials/target-trial.ts';
 
 /** Starting the system, auditing the sale, and stopping. */
 const OVERHEAD_SECONDS = 8;
-/** A shared shop starts once. Each cell has its audit, and with work per seat also a backlog to clear. */
-const SHARED_SECONDS = { start: 12, startOfWorker: 2, cell: 2.5, backlog: 2 };
+/** A shared shop starts once. Each cell has its audit. */
+const SHARED_SECONDS = { start: 12, startOfWorker: 2, cell: 2.5 };
+/** The audit waits until the shop has caught up. */
+const AUDIT_AFTER_FAULT_SECONDS = 10;
+/** With mode=sync, they share the work per seat. */
+const API_CONNECTIONS = 8;
 
+/** Those that a report shows only if a limit names them. */
 const figures = [
-  ...['seatsSold', 'lateRejections', 'seatsInSeveralPartitions'],
-  ...['confirmedPerSecond', 'confirmP50Ms', 'confirmP99Ms', 'confirmMaxMs', 'maxBacklog', 'stallMs'],
-  ...['refundsDue', 'refundMessages', 'repeatedMessages', 'refundsPaid', 'redeliveredEvents'],
-  ...['cancellations', 'abandonedHolds', 'seatListReads', 'queuePolls', 'otherFailures'],
-  ...['placeP50Ms', 'placeP99Ms', 'waitP99Ms'],
-  ...['requests', 'leftBuyers', 'failedBuyers', 'queuedBuyers', 'soldOutBuyers'],
-  ...['noResponseBuyers', 'heldBackBuyers', 'acceptedAfterLeaving'],
+  ...['seatsSold', 'seatsInSeveralPartitions', 'redeliveredEvents', 'heldBackBuyers'],
+  ...['refundsDue', 'repeatedMessages', 'refundsPaid'],
 ];
 
 /** Without `build`, the sales use the existing build of the apps. `access` is for a plan with a target. */
@@ -42,13 +42,14 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
   const built = new WeakSet<Plan>();
   return {
     defaults: { key: 'seat', rate: 500, 'session-timeout': SESSION_TIMEOUT_MS },
-    figures: [...new Set([...figures, ...FAN_FIGURES])],
+    figures: [...figures, ...FAN_FIGURES],
     normalize,
     notes,
     estimateSeconds(settings, cells = []) {
-      const overhead = sharesShop(cells) ? sharedOverheadSeconds(settings, cells) : OVERHEAD_SECONDS + settings.workers;
-      const failover = failsBroker(settings) ? settings['session-timeout'] / 1000 + 3 : 0;
-      return overhead + settings['warm-up'] + settings.seconds + failover;
+      const { start, startOfWorker, cell } = SHARED_SECONDS;
+      const startSeconds = start + startOfWorker * Math.max(...cells.map(({ workers }) => workers));
+      const overhead = sharesShop(cells) ? startSeconds / cells.length + cell : OVERHEAD_SECONDS + settings.workers;
+      return overhead + settings['warm-up'] + saleSeconds(settings);
     },
     // Among cells with the same workers, the fastest comes last, when the processes are warm.
     rankOf: ({ workers, partitions, key }, cells) =>
@@ -58,28 +59,25 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
       let shops: SaleShops | undefined;
       return {
         async prepare(settings, seed) {
-          if (context.plan.load?.driver !== undefined) {
-            const { service } = context.plan.load;
-            const { ServiceTrial } = await import('./trials/service-trial.ts');
-            const { ServiceStack } = await import('./shop/service-stack.ts');
-            const stack = service ? await ServiceStack.open(context, settings, service) : null;
-            return new ServiceTrial(context, settings, seed, stack);
-          }
-          if (context.plan.load?.target !== undefined) {
-            const { TargetTrial } = await import('./trials/target-trial.ts');
-            return new TargetTrial(context, settings, { seed, repeat: ++sales }, access);
-          }
-          if (build && !built.has(context.plan)) await buildApps(context.signal, context.onProgress);
+          const { driver, service, target } = context.plan.load ?? {};
+          if (build && !(driver ?? target) && !built.has(context.plan))
+            await buildApps(context.signal, context.onProgress);
           built.add(context.plan);
-          // Other commands of the lab do not need the trials of a sale.
-          const { SaleTrial } = await import('./trials/sale-trial.ts');
-          shops ??= new (await import('./shop/sale-shops.ts')).SaleShops(context);
-          // The generator loads its code while the shop starts.
-          const generator = startGenerator(isSpike(settings));
+          // The generator loads its code while the servers start.
+          const options = { context, settings, seed, generator: startGenerator(isSpike(settings)) };
           try {
-            return new SaleTrial(context, settings, seed, await shops.open(settings), generator);
+            // Other commands of the lab do not need the trials of a sale.
+            if (driver !== undefined) {
+              const { ServiceStack } = await import('./shop/service-stack.ts');
+              const { ServiceTrial } = await import('./trials/service-trial.ts');
+              return new ServiceTrial(options, service ? await ServiceStack.open(context, settings, service) : null);
+            }
+            if (target !== undefined)
+              return new (await import('./trials/target-trial.ts')).TargetTrial(options, ++sales, access);
+            shops ??= new (await import('./shop/sale-shops.ts')).SaleShops(context);
+            return new (await import('./trials/shop-trial.ts')).ShopTrial(options, await shops.open(settings));
           } catch (error) {
-            await generator[Symbol.asyncDispose]();
+            await options.generator[Symbol.asyncDispose]();
             throw error;
           }
         },
@@ -89,10 +87,15 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
   };
 }
 
-function sharedOverheadSeconds(settings: Settings, cells: readonly Settings[]): number {
-  const { start, startOfWorker, cell, backlog } = SHARED_SECONDS;
-  const startSeconds = start + startOfWorker * Math.max(...cells.map(({ workers }) => workers));
-  return startSeconds / cells.length + cell + (settings['work-per-seat'] > 0 ? backlog : 0);
+/** A sale lasts until its buyers have come, its workers are done, and its faults are over. */
+function saleSeconds(settings: Settings): number {
+  const { rate, seconds, mix, mode, key, workers, partitions } = settings;
+  const parallel = mode === 'sync' ? API_CONNECTIONS : key === 'event' ? 1 : Math.min(workers, partitions);
+  const workMs = (Number(rate) * seconds * (1 + parseMix(mix).pairs) * settings['work-per-seat']) / parallel;
+  const faultsMs = saleFaults(settings).map((fault) => fault.atMs + (('forMs' in fault && fault.forMs) || 0));
+  const failoverMs = failsBroker(settings) ? settings['session-timeout'] : 0;
+  const auditSeconds = faultsMs.length > 0 ? AUDIT_AFTER_FAULT_SECONDS : 0;
+  return (Math.max(1000 * seconds, workMs, ...faultsMs) + failoverMs) / 1000 + auditSeconds;
 }
 
 function normalize(requested: Settings, external: ExternalServices): Settings {
@@ -185,6 +188,6 @@ function notes(cells: readonly Settings[]): readonly string[] {
     new Set(cells.map(({ partitions }) => partitions)).size > 1
       ? ' Fewer partitions are the first ones of its topic.'
       : '';
-  const sharing = sharesShop(cells) && `The tests ran one after the other in one shop.${ofPartitions}`;
+  const sharing = sharesShop(cells) && `The tests share one shop, one after the other.${ofPartitions}`;
   return [...new Set([...all, proxies, sharing])].filter((note) => note !== false);
 }

@@ -4,7 +4,6 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it } from 'vitest';
-import { fakeShop } from '../testing/fake-shop.ts';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
 /** Accepts every order, and rejects it if its seat is sold. */
@@ -34,13 +33,13 @@ async function load(driver: string, study: string) {
   return { code, stderr, folder, result: JSON.parse(stdout.trimEnd().split('\n').at(-1) || 'null') };
 }
 
-it('passes a correct service, whose rejected competitors are turned away, and claims nothing that it cannot see', async () => {
+it('L28 passes a correct service, whose rejected competitors are turned away, and claims nothing that it cannot see', async () => {
   const { code, result } = await load(DRIVER, TARGET);
   expect([code, result.buyers]).toEqual([0, { ticket: 36, turnedAway: 4, failed: 0, lost: 0, unfinished: 0 }]);
   expect(result).toMatchObject({ stages: [], workers: [], partitions: [], brokers: [] });
 });
 
-it('retries a failed request with its key', async () => {
+it('L28 retries a failed request with its key', async () => {
   const flaky = DRIVER.replace('if (!orders.has(key))', 'const isNew = !orders.has(key); if (isNew)').replace(
     'return key',
     "if (isNew) throw new Error('503'); return key",
@@ -57,40 +56,17 @@ it.each([
   ['sells a seat twice', 'sold.add(seat);', '', /4 seats were sold twice/],
   ['loses an order', 'if (!orders', "if (!buyer.endsWith('-7') && !orders", /1 accepted order was lost/],
   ['ignores the key', 'if (!orders', 'key = crypto.randomUUID(); if (!orders', /4 orders came from repeating/],
-])('fails a service that %s', async (_, from, to, sentence) => {
+])('L29 fails a service that %s', async (_, from, to, sentence) => {
   const { code, result } = await load(DRIVER.replace(from, to), TARGET);
   expect([code, result.problems]).toEqual([1, [expect.stringMatching(sentence)]]);
 });
 
-it.each([
-  ['async status', 'async state', /has no function status/],
-  ['return key', 'return { key }', /order\(\) returned \{ key: .* Return the id/],
-  [
-    'return key',
-    "throw new Error('status 404')",
-    /trial order failed, because the driver's order\(\) threw "status 404"/,
-  ],
-  ['return key', 'await new Promise(() => {})', /order\(\) did not return within 10 s/],
-  ["orders.get(id) ?? 'PENDING'", "'sold'", /status\(\) returned 'sold'/],
-])('ends before the sale if the driver has "%s" as "%s"', async (from, to, message) => {
-  const { code, stderr } = await load(DRIVER.replace(from, to), TARGET);
-  expect([code, stderr]).toEqual([2, expect.stringMatching(message)]);
+it('L30 ends before the sale if the driver blocks its process', async () => {
+  const { code, stderr } = await load(DRIVER.replace('return key', 'for (;;);'), TARGET);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('The driver has blocked its process')]);
 });
 
-it.each(['POST /session', 'POST /events/gala/reservations'])(
-  'without a driver, ends at once if the target lacks %s',
-  async (missingRoute) => {
-    const { url } = await fakeShop({ missingRoute });
-    const line = `load --target ${url} --event gala --rate 1 --seconds 600 --think 0 --results ${folderOfTest()}`;
-    const { code, stdout } = await runSeatlog(line);
-    expect([code, stdout]).toEqual([
-      2,
-      expect.stringContaining(`no shop at this URL: ${missingRoute} returned status 404`),
-    ]);
-  },
-);
-
-it('announces its commands, and ends the whole study with the log of one that exits', async () => {
+it('L27 L30 announces its commands, and ends the whole study with the log of one that exits', async () => {
   const service = `service:
   set-up: test ! -e ran && touch ran
   api: echo "no module, with $PARTITIONS partitions and acks=$ACKS"; exit 3

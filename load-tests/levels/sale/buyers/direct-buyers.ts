@@ -1,6 +1,4 @@
 /** Buyers who skip the page: each sends one order for the seats that it was given, and does not retry. */
-import type { JournalEntry } from '@seatlog/audit';
-import type { Clock } from '@seatlog/runtime';
 import {
   type ApiResponse,
   type BookingApi,
@@ -13,90 +11,60 @@ import {
   reserveEntry,
 } from '@seatlog/shop-client';
 import { reasonOf } from '../outcomes/failures.ts';
-import type { Profile } from './profiles.ts';
+import { type Buyers, type BuyersOptions, countOrder, type Visitor, withClient } from './buyers.ts';
+import { profiles } from './profiles.ts';
 import type { SeatRequest } from './seat-requests.ts';
-import type { Tally } from './tally.ts';
+import type { GaveUp } from './tally.ts';
 
-export interface DirectBuyersOptions {
-  readonly clock: Clock;
-  readonly eventId: string;
-  readonly profile: Profile;
-  /** The event of the other requests. */
-  readonly readEventId: string;
-  readonly journal: JournalEntry[];
-  readonly tally: Tally;
-  /** `waitedMs` is the part of `tookMs` before the request was sent. */
-  readonly onAccepted: (order: Order, tookMs: number, waitedMs: number, isCancelled?: boolean) => void;
-}
-
-export interface DirectBuyer extends SeatRequest {
-  readonly userId: string;
-  /** Empty if the buyer has none. It then creates one only if it needs one. */
-  readonly session: string;
-  readonly scheduledAt: number;
-}
-
-export class DirectBuyers {
-  readonly #options: DirectBuyersOptions;
+export class DirectBuyers implements Buyers {
+  readonly #options: BuyersOptions;
   #doOrdersNeedSession = false;
 
-  constructor(options: DirectBuyersOptions) {
+  constructor(options: BuyersOptions) {
     this.#options = options;
   }
 
-  /** Returns why the buyer has failed, or null. */
-  visit(api: BookingApi, buyer: DirectBuyer): Promise<string | null> {
-    const { readers, polls } = this.#options.profile;
-    const ordering = this.#order(api, buyer);
-    return readers + polls === 0 ? ordering : this.#read(api, ordering);
+  visit(visitor: Visitor): Promise<GaveUp | null> {
+    const { job, sessions } = this.#options;
+    const { readers, polls } = profiles[job.settings.profile];
+    const { eventId } = job.venues.measurement.event;
+    return withClient(this.#options, async (api) => {
+      const ordering = this.#order(api, visitor, sessions[visitor.number % sessions.length] ?? '');
+      if (readers > 0) await Promise.all(Array.from({ length: readers }, () => api.downloadSeats(eventId)));
+      const failure = await ordering;
+      for (let poll = 0; poll < polls; poll += 1) await api.queueStatus(eventId);
+      return failure;
+    });
   }
 
-  async #read(api: BookingApi, ordering: Promise<string | null>): Promise<string | null> {
-    const { tally, readEventId, profile } = this.#options;
-    const readSeats = async (): Promise<void> =>
-      tally.otherResponse('seatListReads', await api.downloadSeats(readEventId));
-    await Promise.all([ordering, ...Array.from({ length: profile.readers }, readSeats)]);
-    for (let poll = 0; poll < profile.polls; poll += 1)
-      tally.otherResponse('queuePolls', (await api.queueStatus(readEventId)).status === 200);
-    return ordering;
-  }
-
-  async #order(api: BookingApi, buyer: DirectBuyer): Promise<string | null> {
-    const { clock, eventId, journal, tally, onAccepted } = this.#options;
-    const { type, seatIds, card, isLate, userId, session, scheduledAt } = buyer;
+  /** A buyer whose `session` is empty creates one only if it needs one. */
+  async #order(api: BookingApi, visitor: Visitor, session: string): Promise<string | null> {
+    const { clock, eventId, journal, requests } = this.#options;
+    const { userId, index, scheduledAt } = visitor;
+    const { type, seatIds, card: ownCard, isLate } = requests[index] as SeatRequest;
+    const card = ownCard === 'good' ? this.#options.card : ownCard;
     if (session === '' && (type === 'abandon' || this.#doOrdersNeedSession)) {
       const created = await api.createSession();
-      if (created.status !== 201) return this.#end(created);
-      return this.#order(api, { ...buyer, session: String(created.body['session']) });
+      return created.status === 201 ? this.#order(api, visitor, String(created.body['session'])) : this.#end(created);
     }
-    if (type === 'abandon') {
-      const response = await api.putBasket(session, eventId, seatIds);
-      tally.otherResponse('abandonedHolds', response.status === 200);
-      return this.#end(response);
-    }
+    if (type === 'abandon') return this.#end(await api.putBasket(session, eventId, seatIds));
     const request = { userId, idempotencyKey: userId, eventId, session, seatIds, card };
-    const sentAt = clock.monotonic();
+    const waitedMs = clock.monotonic() - scheduledAt;
     const response = await api.reserveAndWait(request);
     if (session === '' && response.body['code'] === 'SESSION_REQUIRED') {
       this.#doOrdersNeedSession = true;
-      return this.#order(api, buyer);
+      return this.#order(api, visitor, session);
     }
-    const respondedAt = clock.monotonic();
-    const result = interpretResponse(request, response, respondedAt);
-    const outcome = outcomeOf(result);
-    tally.responded(outcome, respondedAt - scheduledAt, respondedAt - sentAt);
-    const failure = this.#end(response, isLate);
-    journal.push(reserveEntry(request, outcome, clock.now()));
-    if (result.type !== 'accepted') return failure;
-    const isCancelled = type === 'cancel' ? await this.#cancel(api, result.order) : undefined;
-    onAccepted(result.order, clock.monotonic() - scheduledAt, sentAt - scheduledAt, isCancelled);
-    return null;
+    const result = interpretResponse(request, response, clock.monotonic());
+    journal.push(reserveEntry(request, outcomeOf(result), clock.now()));
+    const cancel = type === 'cancel' ? (order: Order) => this.#cancel(api, order) : undefined;
+    await countOrder(this.#options, result, clock.monotonic() - scheduledAt, waitedMs, cancel);
+    return this.#end(response, isLate);
   }
 
   async #cancel(api: BookingApi, { orderId, token, request: { userId } }: Order): Promise<boolean> {
-    const { clock, eventId, journal, tally } = this.#options;
+    const { clock, eventId, journal } = this.#options;
     const accepted = (await api.cancel(token)).status === 202;
-    tally.otherResponse('cancellations', accepted);
     journal.push({ userId, idempotencyKey: userId, eventId, at: clock.now(), request: 'cancel', orderId, accepted });
     return accepted;
   }

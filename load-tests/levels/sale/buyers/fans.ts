@@ -7,7 +7,7 @@ import {
   type FanStep,
   type FanWait,
   type NoResponse,
-  type Site,
+  Site,
   type VisitEnd,
   wishOf,
 } from '@seatlog/shop-client';
@@ -18,10 +18,13 @@ import {
   MOST_ORDERS_SHARE,
   type Rehearsal,
 } from '../../../engine/run-folder/rehearsal.ts';
+import { allTakenText } from '../../../engine/statistics/numbers.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
-import { countVisit, NO_VISITS, type ShoppersOptions } from './shoppers.ts';
-import type { GaveUp, Tally } from './tally.ts';
+import { eventIdsOf } from '../venue.ts';
+import { type Buyers, type BuyersOptions, countOrder, countResponse, type Visitor } from './buyers.ts';
+import { countVisit, habitsOf } from './shoppers.ts';
+import type { GaveUp } from './tally.ts';
 import { chooseDate, TourDate } from './tour-date.ts';
 
 /** The pace is measured between these shares of the orders, which leaves out the slow start and end of a sale. */
@@ -31,34 +34,20 @@ const LAST_SEATS_SHARE = 0.05;
 const INSTANT_SHARE = 0.05;
 const NO_ACTIVITY: FanActivity = { entries: 0, steps: 0, delayedSteps: 0, slowSteps: 0 };
 
-export interface FansOptions extends Omit<ShoppersOptions, 'eventId'> {
-  /** The most popular one first. */
-  readonly eventIds: readonly string[];
-  readonly frontPageShare: number;
-  readonly site: Site;
-  readonly tally: Tally;
-  readonly patienceMs: number;
-  /** Milliseconds since the epoch. Undefined if the sale is open. */
-  readonly saleStartsAt: number | undefined;
-  /** The seats that are on sale. */
-  readonly seatIds: readonly string[];
-  /** Gets the time since the opening at which every seat had been sold or left in an abandoned basket. */
-  readonly onAllTaken: (ms: number) => void;
-  /** Gets the time for which the queue may have to wait for the seats of an abandoned basket. */
-  readonly onSeatsBlocked: (ms: number) => void;
-}
-
-interface FansResult {
+export interface FansResult {
   readonly rehearsal: Rehearsal;
   readonly figures: Record<string, number>;
   /** The time of each step, added up over all fans. */
   readonly stepsMs: Partial<Record<FanStep, number>>;
 }
 
-export class Fans {
-  readonly counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
-  readonly figures = { ...NO_VISITS, errorFans: 0, earlyFans: 0, frontPageFans: 0 };
-  readonly #options: FansOptions;
+export class Fans implements Buyers {
+  readonly #counts: Record<FanState, number> = { waiting: 0, shopping: 0, bought: 0, gone: 0 };
+  readonly #figures = { errorFans: 0, earlyFans: 0, frontPageFans: 0 };
+  readonly #options: BuyersOptions;
+  readonly #site: Site;
+  readonly #habits: ReturnType<typeof habitsOf>;
+  readonly #saleStartsAt: number | undefined;
   readonly #wishes: SeededRandom;
   readonly #random: SeededRandom;
   /** Chooses the date and the first page. It is separate, so that a seed gives the same wishes with any number of dates. */
@@ -77,31 +66,41 @@ export class Fans {
   readonly #sleepers = new Set<(goesOn: boolean) => void>();
   #isDismissed = false;
 
-  constructor(options: FansOptions) {
-    const { api, eventIds, seed, saleStartsAt = 0 } = options;
+  /** `saleStartsAt` is in milliseconds since the epoch, and undefined if the sale is open. */
+  constructor(options: BuyersOptions, saleStartsAt: number | undefined) {
+    const { api, job, venue, seed } = options;
     this.#options = options;
-    this.#untaken = new Set(options.seatIds);
+    this.#site = new Site({ ...job, url: job.bookingApiUrl });
+    this.#habits = habitsOf(options);
+    this.#saleStartsAt = saleStartsAt;
+    this.#untaken = new Set(venue.seatIds);
     this.#wishes = new SeededRandom(seed);
     this.#random = new SeededRandom(seed + 1);
     this.#ways = new SeededRandom(seed + 2);
-    this.#dates = eventIds.map((eventId) => new TourDate(api, eventId, this.#random));
-    this.#opensAt = performance.now() + Math.max(0, saleStartsAt - Date.now());
+    // No fan sees the responses for the shared seat list, so they are not counted.
+    const uncounted = api.forBuyer(undefined, () => undefined);
+    this.#dates = eventIdsOf(venue).map((eventId) => new TourDate(uncounted, eventId, this.#random));
+    this.#opensAt = performance.now() + Math.max(0, (saleStartsAt ?? 0) - Date.now());
   }
 
-  /** `lateMs` is the time since the fan was due, which counts as waiting for the first screen. */
-  async visit(userId: string, lateMs: number): Promise<GaveUp | null> {
-    const { habits, journal, tally, onSeatsBlocked } = this.#options;
+  async visit({ userId, scheduledAt }: Visitor): Promise<GaveUp | null> {
+    const { clock, job, journal, tally, onSeatsBlocked } = this.#options;
+    // The time since the fan was due counts as waiting for the first screen.
+    const lateMs = clock.monotonic() - scheduledAt;
     const failedSteps: FanStep[] = [];
     let state: FanState = 'waiting';
     let lastFailure: ApiResponse | NoResponse | undefined;
     let wasDismissed = false;
     const { date, startsAtFrontPage } = this.#arrive();
-    const wish = wishOf(habits, this.#wishes);
+    const wish = wishOf(this.#habits, this.#wishes);
     const fan = new Fan({
       ...this.#options,
       userId,
+      site: this.#site,
+      patienceMs: 1000 * job.settings.patience,
+      saleStartsAt: this.#saleStartsAt,
       // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
-      wish: { ...wish, thinkMs: (wish.thinkMs + habits.thinkMs) / 2 },
+      wish: { ...wish, thinkMs: (wish.thinkMs + this.#habits.thinkMs) / 2 },
       random: this.#random,
       eventId: date.eventId,
       seatMap: date.seatMap,
@@ -113,26 +112,29 @@ export class Fans {
         return goesOn;
       },
       journal: { write: (entry) => void journal.push(entry) },
+      onOrder: (result, tookMs) => void countOrder(this.#options, result, tookMs),
       onTime: (name, ms) => this.#record(date, name, name === 'firstScreen' ? ms + lateMs : ms),
       onAbandoned: ({ seats, heldUntil, now }) => {
         this.#take(seats.map(({ seatId }) => seatId));
         onSeatsBlocked(heldUntil - now);
       },
-      onResponse: (step, response) => {
-        lastFailure = tally.request(response, true) ? response : undefined;
+      onResponse: (step, response, request) => {
+        // A shop may lack a file or its seat map, and the report says so.
+        const required = step === 'files' || step === 'seatMap' ? undefined : request;
+        lastFailure = countResponse(this.#options, response, required) ? response : undefined;
         if (lastFailure === undefined || failedSteps.includes(step)) return;
-        if (failedSteps.push(step) === 1) this.figures.errorFans += 1;
+        if (failedSteps.push(step) === 1) this.#figures.errorFans += 1;
         this.#countError(step, response);
       },
       onState: (next) => {
-        this.counts[state] -= 1;
-        this.counts[(state = next)] += 1;
+        this.#counts[state] -= 1;
+        this.#counts[(state = next)] += 1;
       },
     });
     const ran = await fan.run();
     const end: VisitEnd = wasDismissed && ran.type === 'failed' ? { type: 'left' } : ran;
-    countVisit(fan, end, this.figures);
-    this.#countEnd(date, end);
+    countVisit(tally, fan.hasQueued, end.type);
+    if (end.type === 'bought') this.#countTickets(date, end.order.request.seatIds);
     return end.type === 'failed' ? { why: end.reason, lastFailure } : null;
   }
 
@@ -142,11 +144,10 @@ export class Fans {
     for (const wake of this.#sleepers) wake(false);
   }
 
-  /** Returns what has happened since the previous call. */
-  takeActivity(): FanActivity {
+  endSecond(): { fans: Record<FanState, number>; activity: FanActivity } {
     const activity = this.#activity;
     this.#activity = { ...NO_ACTIVITY };
-    return activity;
+    return { fans: { ...this.#counts }, activity };
   }
 
   async result(isStopped: boolean): Promise<FansResult> {
@@ -157,7 +158,7 @@ export class Fans {
     const figures = saleTimes(this.#ticketsMs, seats.free === 0 && seats.held === 0);
     const allTakenMs = this.#allTakenMs ?? figures['soldOutMs'];
     if (allTakenMs !== undefined) figures['allTakenMs'] = allTakenMs;
-    figures['admittedFans'] = this.#times.get('turn')?.length ?? 0;
+    Object.assign(figures, this.#figures, { admittedFans: this.#times.get('turn')?.length ?? 0 });
     for (const [name, times] of this.#times) Object.assign(figures, timeFigures(name, LatencyHistogram.of(times)));
     const errors = [...this.#errors.values()].sort((a, b) => b.fans - a.fans);
     const stepsMs = Object.fromEntries(Object.keys(FAN_STEPS).map((step) => [step, sum(this.#times.get(step) ?? [])]));
@@ -166,11 +167,11 @@ export class Fans {
 
   #arrive(): { readonly date: TourDate; readonly startsAtFrontPage: boolean } {
     const date = chooseDate(this.#dates, this.#ways.fraction());
-    const startsAtFrontPage = this.#ways.fraction() < this.#options.frontPageShare;
+    const startsAtFrontPage = this.#ways.fraction() < this.#habits.front;
     date.fans += 1;
-    this.counts.waiting += 1;
-    if (performance.now() < this.#opensAt) this.figures.earlyFans += 1;
-    if (startsAtFrontPage) this.figures.frontPageFans += 1;
+    this.#counts.waiting += 1;
+    if (performance.now() < this.#opensAt) this.#figures.earlyFans += 1;
+    if (startsAtFrontPage) this.#figures.frontPageFans += 1;
     return { date, startsAtFrontPage };
   }
 
@@ -206,7 +207,7 @@ export class Fans {
     for (const seatId of seatIds) this.#untaken.delete(seatId);
     if (this.#untaken.size > 0 || this.#allTakenMs !== undefined) return;
     this.#allTakenMs = ms;
-    this.#options.onAllTaken(ms);
+    this.#options.emit({ type: 'progress', message: `${allTakenText(ms)}.` });
   }
 
   #countError(step: FanStep, response: ApiResponse | NoResponse): void {
@@ -215,13 +216,11 @@ export class Fans {
     this.#errors.set(step, errors);
   }
 
-  #countEnd(date: TourDate, end: VisitEnd): void {
-    if (end.type === 'bought') {
-      date.lastTicketMs = performance.now() - this.#opensAt;
-      this.#ticketsMs.push(date.lastTicketMs);
-      this.#take(end.order.request.seatIds, date.lastTicketMs);
-      date.boughtSeats += end.order.request.seatIds.length;
-    }
+  #countTickets(date: TourDate, seatIds: readonly string[]): void {
+    date.lastTicketMs = performance.now() - this.#opensAt;
+    date.boughtSeats += seatIds.length;
+    this.#ticketsMs.push(date.lastTicketMs);
+    this.#take(seatIds, date.lastTicketMs);
   }
 }
 

@@ -1,15 +1,16 @@
 /** The process of the load generator. */
-import { ignoreTypeOfServiceErrors, systemClock, systemTimers } from '@seatlog/runtime';
+import { systemClock, systemTimers } from '@seatlog/runtime';
 import { serveObject } from '../../../engine/generator/remote-object.ts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { DrivenBuyers } from './driven-buyers.ts';
+import type { DriverCalls } from './driver-calls.ts';
 import { Generator, type GeneratorJob, type GeneratorPorts } from './generator.ts';
 
-/** `prepare` must be the first call. */
+/** `prepare` must come before all calls but `ping`. */
 function createMethods(emit: GeneratorPorts['emit']) {
   let generator: Generator;
-  const driven = (): DrivenBuyers => generator.driven as DrivenBuyers;
+  const driver = (): DriverCalls => generator.driver as DriverCalls;
   return {
+    ping: () => true,
     async prepare(job: GeneratorJob): Promise<void> {
       const now = (): number => steadyNow(job.clockOrigin);
       generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, now, emit });
@@ -19,15 +20,12 @@ function createMethods(emit: GeneratorPorts['emit']) {
     dismiss: () => generator.dismiss(),
     journal: () => generator.journal,
     // The others need a job with a driver.
-    tryOrder: (...order: Parameters<DrivenBuyers['tryOrder']>) => driven().tryOrder(...order),
-    progress: () => driven().progress(),
-    forgetWarmUp: () => driven().forgetWarmUp(),
-    decisions: () => driven().decisions(),
-    lastStatuses: () => driven().lastStatuses(),
+    order: (...order: Parameters<DriverCalls['order']>) => driver().order(...order),
+    status: (id: string) => driver().status(id),
+    uncertainSeats: () => driver().uncertainSeats,
   };
 }
 
 export type GeneratorMethods = ReturnType<typeof createMethods>;
 
-ignoreTypeOfServiceErrors();
 serveObject(createMethods);

@@ -104,7 +104,8 @@ describe('the generator', () => {
     const { url, seen } = await scriptedApi([working, { status: 409, code: 'IDEMPOTENCY_IN_FLIGHT' }, 'accept']);
     const { clock, run } = await startGenerator(url, { rate: 1 });
     clock.advance(1000);
-    expect(await run).toMatchObject({ counts: { acked: 1, undecided: 0 }, failures: [] });
+    expect(await run).toMatchObject({ counts: { acked: 1, undecided: 0 } });
+    expect((await run).failures).toEqual({});
     expect([seen.length, new Set(seen.map(({ key }) => key)).size]).toEqual([3, 1]);
   });
 
@@ -113,12 +114,12 @@ describe('the generator', () => {
     const { url } = await scriptedApi(['accept', working]);
     const { clock, run } = await startGenerator(url, { rate: 2, patience: 1 });
     clock.advance(1000);
-    const failures = [{ reason: 'PAYMENT_UNDECIDED', count: 1, explanation: expect.stringContaining('provider') }];
     expect(await run).toMatchObject({
-      ...{ failures, buyerFailures: failures },
+      failures: { PAYMENT_UNDECIDED: 1 },
+      explanations: { PAYMENT_UNDECIDED: expect.stringContaining('provider') },
       failedBuyers: [{ reason: 'PAYMENT_UNDECIDED' }],
       turnedAway: 0,
-      otherRequests: { noResponseBuyers: 0 },
+      figures: { noResponseBuyers: 0 },
     });
   });
 
@@ -145,10 +146,10 @@ describe('the generator', () => {
     held[0]?.();
     await expect.poll(() => generator.journal).toHaveLength(2);
     clock.advance(100);
-    const { fromSchedule, fromSend, generatorDelayP99Ms } = await run;
+    const { fromSchedule, generatorDelayP99Ms } = await run;
     expect(fromSchedule.p50).toBeCloseTo(400, -1);
     expect(fromSchedule.max).toBeCloseTo(900, -1);
-    expect([fromSend.p50, generatorDelayP99Ms]).toEqual([0, 0]);
+    expect(generatorDelayP99Ms).toBe(0);
   });
 
   it('drops and counts arrivals that wait for a connection for more than a second', async () => {
@@ -192,17 +193,17 @@ describe('the generator', () => {
     clock.advance(3000);
     await expect.poll(() => held.length).toBe(2);
     for (const respond of held) respond();
-    expect(await run).toMatchObject({ connectionLimit: 2, otherRequests: { heldBackBuyers: 8 } });
+    expect(await run).toMatchObject({ connectionLimit: 2, figures: { heldBackBuyers: 8 } });
   });
 
   it('sends each buyer of a crowd on its own connection, and counts those who get no response', async () => {
     const { url, connections } = await scriptedApi(['accept', 'accept', 'hang up', 'accept later']);
     const { clock, run, generator } = await startGenerator(url, { crowd: 'on', patience: 1, connections: 2 });
     clock.advance(1000);
-    const { counts, otherRequests, failures } = await run;
-    expect([connections(), counts.started, counts.dropped, otherRequests.heldBackBuyers]).toEqual([10, 10, 0, 0]);
-    expect(otherRequests.noResponseBuyers).toBe(10 - counts.acked);
-    expect(failures[0]).toMatchObject({ reason: 'TIMEOUT' });
+    const { counts, figures, failures, toAnswer } = await run;
+    expect([connections(), counts.started, counts.dropped, figures['heldBackBuyers']]).toEqual([10, 10, 0, 0]);
+    expect(figures['noResponseBuyers']).toBe(10 - counts.acked);
+    expect([failures['TIMEOUT'], toAnswer.count]).toEqual([expect.any(Number), counts.acked]);
     expect(generator.journal).toHaveLength(10);
   });
 
@@ -210,7 +211,8 @@ describe('the generator', () => {
     const { url } = await scriptedApi([{ status: 401, code: 'SESSION_REQUIRED' }, 'accept']);
     const { clock, run, generator } = await startGenerator(url, { crowd: 'on', rate: 1 });
     clock.advance(1000);
-    expect(await run).toMatchObject({ counts: { acked: 1 }, failures: [] });
+    const { counts, failures } = await run;
+    expect([counts.acked, failures]).toEqual([1, {}]);
     expect(generator.journal).toMatchObject([{ sessionId: 'id' }]);
   });
 
@@ -219,7 +221,7 @@ describe('the generator', () => {
     const { clock, messages, run } = await startGenerator(url, { rate: 50 });
     clock.advance(1000);
     await run;
-    const samples = messages.filter(({ type }) => type === 'orders');
+    const samples = messages.flatMap((event) => (event.type === 'orders' ? event.orders : []));
     expect(samples.length).toBeGreaterThan(0);
     expect(samples.length).toBeLessThanOrEqual(6);
   });

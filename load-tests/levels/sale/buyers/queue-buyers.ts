@@ -1,27 +1,25 @@
-/** Buyers who go through the waiting room. Each one stays until it has bought seats or the event is sold out. */
-import type { Clock, Timers } from '@seatlog/runtime';
+/**
+ * Buyers who go through the waiting room. Each one stays until it has bought seats or the event is sold out. They write
+ * their places to the journal, and some cheat, so that the audit can check the queue.
+ */
 import type { Place } from '@seatlog/contracts';
-import type { ReservationOutcome } from '@seatlog/audit';
+import { SeededRandom } from '@seatlog/runtime/testing';
 import {
   type BookingApi,
+  Buyer,
   type Card,
   GAVE_UP,
-  interpretResponse,
-  type ListedRow,
-  outcomeOf,
+  type PurchaseResult,
   type QueueVisit,
-  reserveEntry,
-  retryTransient,
-  seatIdsIn,
+  SeatMap,
   sessionIdOf,
   takePlace,
   waitForTurn,
 } from '@seatlog/shop-client';
-import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
-import type { DirectBuyer } from './direct-buyers.ts';
+import { type Buyers, type BuyersOptions, countOrder, type Visitor, withClient } from './buyers.ts';
 import type { SeatRequest } from './seat-requests.ts';
-import type { VisitOptions } from './shoppers.ts';
-import type { SeatsOnSale } from '../venue.ts';
+import { countVisit } from './shoppers.ts';
+import type { GaveUp } from './tally.ts';
 
 /** Of this many buyers, one orders before its turn, one places two orders at once, and one reloads at the end. */
 const HABITS = 20;
@@ -31,16 +29,10 @@ const RELOADS = 11;
 const PATIENCE_MS = 300_000;
 const SEAT_MAP_INTERVAL_MS = 1000;
 
-export interface CrowdOptions extends VisitOptions {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly seats: FreeSeats;
-  /** Buyers of the warm-up leave instead of waiting, because each of its steps should take a second. */
-  readonly isPatient: boolean;
-}
-
-interface Buyer extends QueueVisit {
+interface QueueBuyer extends QueueVisit {
   readonly userId: string;
+  readonly client: Buyer;
+  hasQueued?: true;
 }
 
 /** `error`: an unexpected response, or none within the buyer's patience. `undecided`: the same for the bank. */
@@ -48,43 +40,32 @@ type End = 'bought' | 'sold-out' | 'left' | 'error' | 'undecided';
 
 const FAILURES: Partial<Record<End, string>> = { error: 'they were never served', undecided: GAVE_UP.payment };
 
-export class Crowd {
-  readonly #options: CrowdOptions;
-  readonly #placeMs = LatencyHistogram.empty();
-  readonly #waitMs = LatencyHistogram.empty();
-  readonly #counts = { queuedBuyers: 0, soldOutBuyers: 0 };
+export class QueueBuyers implements Buyers {
+  readonly #options: BuyersOptions;
+  readonly #seatMap: SeatMap;
   #orders = 0;
 
-  constructor(options: CrowdOptions) {
+  constructor(options: BuyersOptions) {
     this.#options = options;
+    this.#seatMap = new SeatMap(options.api, options.eventId, new SeededRandom(options.seed));
   }
 
-  figures() {
-    const { p50, p99 } = this.#placeMs.figures();
-    return {
-      ...this.#counts,
-      placeP50Ms: p50,
-      placeP99Ms: p99,
-      waitP99Ms: this.#waitMs.percentile(99),
-    };
+  /** The request of a buyer only determines the number of seats and the first card. */
+  visit({ userId, index, number }: Visitor): Promise<GaveUp | null> {
+    const { requests, tally } = this.#options;
+    return withClient(this.#options, async (api) => {
+      const buyer = await this.#arrive(api, userId);
+      const end = buyer ? await this.#queueAndBuy(buyer, number % HABITS, requests[index] as SeatRequest) : 'error';
+      countVisit(tally, buyer?.hasQueued ?? false, end);
+      return FAILURES[end] ?? null;
+    });
   }
 
-  /** The request only determines the number of seats and the first card. Returns why the buyer has failed, or null. */
-  async visit(api: BookingApi, request: DirectBuyer & { readonly number: number }): Promise<string | null> {
-    const { userId, number, scheduledAt } = request;
-    const buyer = await this.#arrive(api, userId);
-    const end = buyer === null ? 'error' : await this.#queueAndBuy(buyer, number % HABITS, scheduledAt, request);
-    if (end === 'sold-out') this.#counts.soldOutBuyers += 1;
-    return FAILURES[end] ?? null;
-  }
-
-  async #arrive(api: BookingApi, userId: string): Promise<Buyer | null> {
-    const { clock, timers, eventId, journal } = this.#options;
+  async #arrive(api: BookingApi, userId: string): Promise<QueueBuyer | null> {
+    const { clock, eventId, journal } = this.#options;
     const arrivedAt = clock.now();
-    const leavesAt = clock.monotonic() + PATIENCE_MS;
-    const pause = (ms: number) =>
-      new Promise<boolean>((resolve) => timers.schedule(ms, () => resolve(clock.monotonic() < leavesAt)));
-    const { status, body } = await retryTransient(() => api.createSession(), pause);
+    const client = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS });
+    const { status, body } = await client.retry(() => api.createSession());
     if (status !== 201) return null;
     const session = String(body['session']);
     const entry = { request: 'place', userId, eventId, sessionId: sessionIdOf(session), arrivedAt } as const;
@@ -93,25 +74,23 @@ export class Crowd {
       if (queueId === null) visitedAt ??= clock.now();
       else journal.push({ ...entry, at: clock.now(), visitedAt, queueId, number, state });
     };
-    return { api, eventId, session, userId, pause, onPlace };
+    return { api, client, eventId, session, userId, pause: client.pauseFor(), onPlace };
   }
 
-  async #queueAndBuy(buyer: Buyer, habit: number, scheduledAt: number, request: SeatRequest): Promise<End> {
-    const { clock, isPatient } = this.#options;
+  async #queueAndBuy(buyer: QueueBuyer, habit: number, request: SeatRequest): Promise<End> {
     let place = await takePlace(buyer);
-    this.#placeMs.record(clock.monotonic() - scheduledAt);
     while (place?.state === 'not-needed') {
       const end = await this.#buy(buyer, request);
       if (end !== 'needs-place') return end;
       place = await takePlace(buyer);
     }
     if (place === null) return 'error';
-    this.#counts.queuedBuyers += 1;
-    if (!isPatient) return buyer.api.place('DELETE', buyer.session, buyer.eventId).then(() => 'left');
+    buyer.hasQueued = true;
+    // Each step of the warm-up should take a second.
+    if (this.#options.isWarmUp) return buyer.api.place('DELETE', buyer.session, buyer.eventId).then(() => 'left');
     if (habit === JUMPS_QUEUE && (await this.#cheat(buyer))) return 'bought';
 
     place = await waitForTurn(buyer, place);
-    this.#waitMs.record(clock.monotonic() - scheduledAt);
     if (place === null) return 'error';
     const [end, hasCheated] =
       place.state === 'waiting'
@@ -122,93 +101,36 @@ export class Crowd {
     return hasCheated ? 'bought' : 'error';
   }
 
-  async #buy(buyer: Buyer, request: SeatRequest): Promise<End | 'needs-place'> {
-    const { seats } = this.#options;
-    for (let { card } = request; ; card = 'good') {
-      const outcome = await this.#order(buyer, request.seatIds.length, card);
-      if (outcome === null) {
-        if (seats.isSoldOut) return 'sold-out';
+  async #buy(buyer: QueueBuyer, request: SeatRequest): Promise<End | 'needs-place'> {
+    for (let card = request.card === 'good' ? this.#options.card : request.card; ; card = this.#options.card) {
+      const result = await this.#order(buyer, request.seatIds.length, card);
+      if (result === null) {
+        const { rows } = this.#seatMap;
+        if (rows.length > 0 && rows.every(({ states }) => !/[.h]/.test(states))) return 'sold-out';
         if (!(await buyer.pause(SEAT_MAP_INTERVAL_MS))) return 'error';
-        await seats.refresh();
-      } else if (outcome.type === 'undecided') return 'undecided';
-      else if (outcome.type !== 'refused') return outcome.type === 'accepted' ? 'bought' : 'error';
-      else if (outcome.code === 'PLACE_REQUIRED') return 'needs-place';
-      else if (outcome.code !== 'SEAT_TAKEN' && outcome.code !== 'PAYMENT_DECLINED') return 'error';
+      } else if (result.type !== 'refused') return result.type === 'accepted' ? 'bought' : 'error';
+      else if (result.isUndecided) return 'undecided';
+      else if (result.code === 'PLACE_REQUIRED') return 'needs-place';
+      else if (result.code !== 'SEAT_TAKEN' && result.code !== 'PAYMENT_DECLINED') return 'error';
     }
   }
 
   /** Returns whether the order was accepted. The audit decides whether that was correct. */
-  async #cheat(buyer: Buyer): Promise<boolean> {
-    const outcome = await this.#order(buyer, 1, 'good');
-    return outcome?.type === 'accepted';
+  async #cheat(buyer: QueueBuyer): Promise<boolean> {
+    return (await this.#order(buyer, 1, 'good'))?.type === 'accepted';
   }
 
   /** Returns null if no seat is free. */
-  async #order(
-    buyer: Buyer,
-    count: number,
-    card: Card,
-  ): Promise<ReservationOutcome | { readonly type: 'undecided' } | null> {
-    const { api, userId, session, pause } = buyer;
-    const { clock, eventId, seats, journal, onOrder } = this.#options;
-    const seatIds = seats.take(count);
+  async #order({ client, userId, session }: QueueBuyer, count: number, card: Card): Promise<PurchaseResult | null> {
+    const { clock, eventId } = this.#options;
+    await this.#seatMap.refresh();
+    const seatIds = this.#seatMap.choose(count);
     if (seatIds.length === 0) return null;
     this.#orders += 1;
-    const request = { userId, eventId, idempotencyKey: `${userId}-${this.#orders}`, seatIds, session, card };
     const sentAt = clock.monotonic();
-    const bank = api.waitForBank();
-    let hasGivenUp = false;
-    const send = async () => {
-      const response = await api.reserve(request);
-      hasGivenUp = bank.observe(response) === 'given-up';
-      const outcome = outcomeOf(interpretResponse(request, response, clock.monotonic()));
-      journal.push(reserveEntry(request, outcome, clock.now()));
-      return response;
-    };
-    const last = await retryTransient(send, async (ms) => !hasGivenUp && pause(ms));
-    const result = interpretResponse(request, bank.withBankTime(last), clock.monotonic());
-    const outcome = outcomeOf(result);
-    const tookMs = clock.monotonic() - sentAt;
-    onOrder(result, tookMs);
-    if (bank.undecided) return { type: 'undecided' };
-    if (outcome.type === 'refused' && outcome.code !== 'SEAT_TAKEN') seats.putBack(seatIds);
-    return outcome;
-  }
-}
-
-/** The seats that buyers would see as free on a live seat map. Each one is offered to one buyer at a time. */
-export class FreeSeats {
-  isSoldOut = false;
-  readonly #api: BookingApi;
-  readonly #eventId: string;
-  #seatIds: string[];
-  #reading: Promise<void> | null = null;
-
-  constructor(api: BookingApi, venue: SeatsOnSale) {
-    this.#api = api;
-    this.#eventId = venue.event.eventId;
-    this.#seatIds = [...venue.seatIds];
-  }
-
-  /** Returns up to `count` seats. */
-  take(count: number): readonly string[] {
-    return this.#seatIds.splice(-count).toSorted();
-  }
-
-  putBack(seatIds: readonly string[]): void {
-    this.#seatIds.push(...seatIds);
-  }
-
-  /** Finds seats that have become free again. */
-  refresh(): Promise<void> {
-    return (this.#reading ??= this.#read().finally(() => (this.#reading = null)));
-  }
-
-  async #read(): Promise<void> {
-    const { status, body } = await this.#api.seats(this.#eventId);
-    if (status !== 200) return;
-    const rows = body['rows'] as readonly ListedRow[];
-    this.isSoldOut = rows.every(({ states }) => !/[.h]/.test(states));
-    this.#seatIds = seatIdsIn(this.#eventId, rows, '.');
+    const idempotencyKey = `${userId}-${this.#orders}`;
+    const result = await client.order({ userId, eventId, idempotencyKey, seatIds, session, card });
+    await countOrder(this.#options, result, clock.monotonic() - sentAt);
+    return result;
   }
 }

@@ -7,7 +7,7 @@ it('does not wait for a fault that is due after the end of the sale, and reports
   const settings = { ...defaultSettings, profile: 'fans', fault: 'kill-worker@1h' } as const;
   using injector = new FaultInjector({ cluster: null } as Stack, settings);
   const ended = Promise.resolve();
-  expect(await injector.run(1, () => Promise.resolve(), ended)).toMatchObject({
+  expect(await injector.run(1, ended, 100)).toMatchObject({
     killed: [],
     noEffect: 'it was due at 3600 s, after the end of the sale',
   });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reservationEvents } from '@seatlog/booking';
 import { FaultTarget, NamedFaults } from '../../faults/index.ts';
-import { supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
+import { ANY_CLIENT, supervise, type SupervisedProcess, until } from '@seatlog/local-stack';
 import type { ServiceEndpoints, Stack, StackEndpoints } from '@seatlog/ticketing-stack';
 import { configureSimulator } from '@seatlog/payments';
 import { Redis } from 'ioredis';
@@ -12,7 +12,8 @@ import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FaultRecord } from '../../../engine/run-folder/attempt.ts';
 import type { FaultSpan } from '../../../engine/run-folder/sale-facts.ts';
 import { overlap, type Span } from '../measures/broker-outages.ts';
-import { instanceNames, type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
+import type { SeenEvent } from '../measures/measured-sale.ts';
+import { buyersBeforeFault, instanceNames, type SaleFault, saleFaults, victimOf } from './sale-faults.ts';
 import { STALL_MS, stallDatabase } from './stall-database.ts';
 
 /** How long the faults `stop-postgres` and `provider-outage` last. */
@@ -30,7 +31,12 @@ interface Victims extends Pick<Stack, 'processes' | 'cluster'> {
 
 export class FaultInjector implements Disposable {
   onMessage: (message: string) => void = () => undefined;
+  beforeWorkerDies = (): Promise<void> => Promise.resolve();
+  /** Call it with the number of fans who have bought so far. */
+  onBought: (fans: number) => void = () => undefined;
   readonly problems: string[] = [];
+  /** For the timeline. */
+  readonly events: SeenEvent[] = [];
   readonly #stack: Victims;
   readonly #settings: Settings;
   readonly #faults: readonly SaleFault[];
@@ -44,17 +50,21 @@ export class FaultInjector implements Disposable {
     this.#stack = stack;
     this.#settings = settings;
     this.#faults = saleFaults(settings);
-    const print = (line: string): void => this.onMessage(line.trim());
     this.#target =
       stack.cluster === null || topic === null
         ? null
         : new FaultTarget(stack.cluster, {
             topic,
             sessionTimeoutMs: settings['session-timeout'],
-            producers: instanceNames('booking-api', settings.apis),
-            print,
+            producers: settings.service === undefined ? instanceNames('booking-api', settings.apis) : [ANY_CLIENT],
+            print: this.#print,
             reportProblem: (problem) => this.problems.push(problem),
           });
+  }
+
+  /** Of the processes that are running, by name. */
+  pids(): (readonly [string, number])[] {
+    return [...this.#stack.processes].flatMap(([name, { isRunning, pid }]) => (isRunning ? [[name, pid]] : []));
   }
 
   /** From now on, restarts the processes that are running if they end. */
@@ -64,27 +74,25 @@ export class FaultInjector implements Disposable {
     const running = [...this.#stack.processes].filter(
       ([name, { isRunning }]) => isRunning && !(hasBrokerFaults && name.startsWith('broker-')),
     );
-    this.#processes = supervise({ processes: new Map(running) }, this.#stopping.signal, (line) =>
-      this.onMessage(line.trim()),
-    );
+    this.#processes = supervise({ processes: new Map(running) }, this.#stopping.signal, this.#print);
   }
 
   /**
-   * Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. With a
-   * `cue`, the first fault waits for that instead of its time, and the others keep their distances. A fault that is
-   * due after the arrivals is left out if the sale has `ended` by then.
+   * Resolves when everything runs again. Faults of different processes may overlap; those of one process do not. If the
+   * first fault waits for the middle of a sale of `seats`, the others keep their distances. A fault that is due after the
+   * arrivals is left out if the sale has `ended` by then.
    */
-  async run(
-    seed: number,
-    beforeWorkerDies: () => Promise<void>,
-    ended: Promise<unknown>,
-    cue?: Promise<unknown>,
-  ): Promise<FaultRecord | null> {
+  async run(seed: number, ended: Promise<unknown>, seats: number): Promise<FaultRecord | null> {
     const [first] = this.#faults;
     if (first === undefined) return null;
     const startedAt = performance.now();
-    await cue;
-    const shiftMs = cue === undefined ? 0 : performance.now() - startedAt - first.atMs;
+    const half = buyersBeforeFault(this.#settings, seats);
+    if (half !== undefined)
+      await Promise.race([
+        ended,
+        new Promise<void>((resolve) => (this.onBought = (fans) => fans >= half && resolve())),
+      ]);
+    const shiftMs = half === undefined ? 0 : performance.now() - startedAt - first.atMs;
     const elapsedMs = (): number => performance.now() - startedAt - shiftMs;
     const durationMs = this.#settings.seconds * 1000;
     const brokers = this.#target && new NamedFaults(this.#target, seed);
@@ -98,20 +106,17 @@ export class FaultInjector implements Disposable {
         const hasEnded = await Promise.race([due.then(() => false), ended.then(() => true)]);
         if (hasEnded && (isRepetition || isAfterArrivals)) {
           if (isAfterArrivals) missed.push(fault);
-          return this.onMessage('the load has ended before the remaining faults');
+          return this.#print('the load has ended before the remaining faults');
         }
         await due;
-        if (fault.type === 'kill' && fault.process.startsWith('reservation-worker')) await beforeWorkerDies();
+        if (fault.type === 'kill' && fault.process.startsWith('reservation-worker')) await this.beforeWorkerDies();
         const from = steadyNow();
         if (fault.type === 'broker') {
           await brokers?.inject(fault.fault);
           if (fault.fault.type === 'slow-followers' && fault === faults.at(-1)) await ended;
-        } else if (fault.type === 'stall') {
-          this.onMessage(`PostgreSQL stores no reservation for ${STALL_MS / 1000} s`);
-          await stallDatabase(this.#stack.endpoints.databaseUrl);
-          killed.push(fault.process);
         } else {
           if (fault.type === 'flush') await this.#flushRedis();
+          else if (fault.type === 'stall') await this.#stallDatabase();
           else if (fault.type === 'outage') await this.#interruptProvider();
           else if (fault.type === 'pause') await this.#pause(fault.process, fault.forMs ?? 0);
           else await this.#restart(fault.process, fault.type, fault.forMs);
@@ -142,6 +147,11 @@ export class FaultInjector implements Disposable {
     this.#target?.[Symbol.dispose]();
   }
 
+  readonly #print = (line: string): void => {
+    this.events.push({ type: 'fault', from: steadyNow(), text: line.trim() });
+    this.onMessage(line.trim());
+  };
+
   /** The brokers are also the controllers, unless a fault needs a separate one. */
   #hasTakenQuorum(): boolean {
     const ofBrokers = this.#injected.filter(({ fault }) => victimOf(fault) === 'broker');
@@ -164,7 +174,7 @@ export class FaultInjector implements Disposable {
       const { error } = name === 'postgres' ? spawnSync('pkill', [signal, '-P', String(paused.status.pid)]) : {};
       if (error) throw new Error(`Pausing PostgreSQL needs the program pkill: ${error.message}`);
     };
-    this.onMessage(`pause ${name}`);
+    this.#print(`pause ${name}`);
     paused.pause();
     try {
       signalChildren('-STOP');
@@ -173,26 +183,32 @@ export class FaultInjector implements Disposable {
       paused.resume();
       signalChildren('-CONT');
     }
-    this.onMessage(`resume ${name}`);
+    this.#print(`resume ${name}`);
   }
 
   async #restart(name: string, how: 'kill' | 'stop', downMs = how === 'stop' ? STOPPED_MS : 0): Promise<void> {
     const process = this.#processNamed(name);
-    this.onMessage(`${how} ${name}`);
+    this.#print(`${how} ${name}`);
     await process[how]();
     await this.#sleep(downMs);
     process.start();
     await until(`${name} runs again`, () => process.status.state === 'running', { signal: this.#stopping.signal });
   }
 
+  async #stallDatabase(): Promise<void> {
+    const isShop = this.#settings.service === undefined;
+    this.#print(`PostgreSQL stores ${isShop ? 'no reservation' : 'nothing'} for ${STALL_MS / 1000} s`);
+    await stallDatabase(this.#stack.endpoints.databaseUrl, isShop ? undefined : '%');
+  }
+
   async #flushRedis(): Promise<void> {
-    this.onMessage('FLUSHALL in Redis');
+    this.#print('FLUSHALL in Redis');
     const redis = new Redis(this.#stack.endpoints.redisUrl).on('error', () => undefined);
     await redis.flushall().finally(() => redis.disconnect());
   }
 
   async #interruptProvider(): Promise<void> {
-    this.onMessage('the payment provider responds with 503');
+    this.#print('the payment provider responds with 503');
     const url = this.#stack.endpoints.paymentSimulatorUrl ?? '';
     await configureSimulator(url, { outage: true });
     await this.#sleep(STOPPED_MS);

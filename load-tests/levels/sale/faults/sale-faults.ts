@@ -31,7 +31,7 @@ export const processFaults: Readonly<Record<string, readonly [ProcessAction, pro
   'kill-provider': ['kill', 'payment-simulator', 'The payment provider crashes, and restarts.'],
   'provider-outage': ['outage', 'payment-simulator', 'The payment provider refuses all requests for a while.'],
   'flush-redis': ['flush', 'redis', 'Redis loses all seat locks.'],
-  'stall-postgres': ['stall', 'postgres', 'A lock in the database blocks all writes of reservations for a while.'],
+  'stall-postgres': ['stall', 'postgres', 'A lock in the database blocks all writes of orders for a while.'],
   'stop-postgres': ['stop', 'postgres', 'The database shuts down, and restarts.'],
 };
 
@@ -41,11 +41,6 @@ const OF_SERVICE: Readonly<Record<string, string>> = {
   'booking-api': 'api',
   'outbox-relay': 'relay',
 };
-/** They need the shop's tables, its payment provider, or the client ids of its producers. */
-const ONLY_OF_SHOP = ['stall-postgres', 'kill-provider', 'provider-outage', 'lost-responses', 'corrupt-requests'];
-
-export const saleFaultNames: readonly string[] = Object.keys(processFaults);
-
 /** Throws a `CommandError` for faults that are unknown or do not fit the other settings. */
 export function saleFaults(settings: Settings): readonly SaleFault[] {
   const durationMs = settings.seconds * 1000;
@@ -78,11 +73,11 @@ export function buyersBeforeFault({ profile, fault, mix, rate, seconds }: Settin
 function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly Action[] {
   if (name === 'kill' || name === 'pause') return [namedProcessAction(name, argument, settings)];
   const isOfService = settings.service !== undefined;
-  if (isOfService && ONLY_OF_SHOP.includes(name))
+  const known = Object.hasOwn(processFaults, name) ? processFaults[name] : undefined;
+  if (isOfService && known?.[1] === 'payment-simulator')
     throw new CommandError(
       `The fault ${name} needs Seatlog's shop. For your own service, use kill:NAME or pause:NAME.`,
     );
-  const known = saleFaultNames.includes(name) ? processFaults[name] : undefined;
   if (known !== undefined) {
     const own = isOfService ? OF_SERVICE[known[1]] : undefined;
     const action = own ? namedProcessAction('kill', own, settings) : { type: known[0], process: known[1] };
@@ -90,7 +85,7 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
     throw new CommandError(`The argument of ${name} is a number of times from 1 to 999, not ${argument}.`);
   }
   if (!Object.hasOwn(namedFaultTraits, name))
-    throw unknownName('fault', name, ['kill', 'pause', ...saleFaultNames, ...Object.keys(namedFaultTraits)]);
+    throw unknownName('fault', name, ['kill', 'pause', ...Object.keys({ ...processFaults, ...namedFaultTraits })]);
   const isHold = name === 'hold-followers' || name === 'hold-follower';
   if (isHold && /b$/i.test(argument ?? ''))
     throw new CommandError(`In a sale, the argument of ${name} is a time such as ${DEFAULT_HOLD}, not ${argument}.`);

@@ -4,11 +4,9 @@ import type { SeriesPoint } from '../../../engine/run-folder/attempt.ts';
 import { FAN_STEPS, type FanTime, QUEUE_LIMITS } from '../../../engine/run-folder/rehearsal.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 
-export type FanSecond = Pick<SeriesPoint, 'fans' | 'admission'>;
-
 /** `stepsMs` has the time of each step, added up over all fans. The other times are counted once a second. */
 export function fanTimeOf(
-  seconds: readonly FanSecond[],
+  seconds: readonly SeriesPoint[],
   stepsMs: Readonly<Partial<Record<FanStep, number>>>,
 ): FanTime[] {
   const { page = 0, files = 0, place = 0, seatMap = 0, basket = 0, order = 0, ticket = 0 } = stepsMs;
@@ -26,7 +24,7 @@ export function fanTimeOf(
 }
 
 /** By the limit of the pace that the booking API reported last, because a busy API does not report every second. */
-function queueTimes(seconds: readonly FanSecond[]): Map<string, number> {
+function queueTimes(seconds: readonly SeriesPoint[]): Map<string, number> {
   const times = new Map<string, number>();
   let name = 'waiting, no limit reported';
   for (const { fans, admission } of seconds) {

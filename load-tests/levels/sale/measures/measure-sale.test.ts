@@ -31,6 +31,7 @@ function measure(model: Model, signs: Partial<MeasuredSale> = {}) {
     const acceptedAt = orderedAt + sum(Object.values(stepsMs)) + noise();
     return {
       orderId: `${n}`,
+      userId: '',
       orderedAt,
       acceptedAt,
       stepsMs,
@@ -173,6 +174,7 @@ it('L8 the stages add up to the time of an order, and leave out what the shop do
 it('a relay that stands still shows in the stage of the capture, in a figure and in the timeline', () => {
   const orders = Array.from({ length: 80 }, (_, index) => ({
     orderId: String(index),
+    userId: '',
     orderedAt: 100 * index,
     acceptedAt: 100 * index + 5,
   }));

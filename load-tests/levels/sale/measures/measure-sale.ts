@@ -9,11 +9,12 @@ import { batchesByWorker } from './worker-batches.ts';
 
 export function measureSale(
   sale: MeasuredSale,
-): Required<Pick<Measurement, 'stages' | 'members' | 'timeline' | 'figures'>> {
+): Required<Pick<Measurement, 'stages' | 'members' | 'timeline' | 'figures' | 'recordsByPartition'>> {
   const { isWithoutLog, workersInDatabase, longestQueryMs, limitedPayments } = sale;
   const batches = batchesByWorker(sale);
   const ways = waysOf(sale, batches);
   const publishName = isWithoutLog ? 'insert during the request' : sale.acks === '0' && 'sending to the brokers';
+  const members = membersOf(sale, ways, batches);
   const [longestCaptureStall] = captureStallsOf(sale);
   const figures = {
     noCaptureMs: longestCaptureStall && Math.round(lengthOf(longestCaptureStall)),
@@ -25,7 +26,8 @@ export function measureSale(
     stages: stagesOf(ways).map((stage) =>
       publishName && stage.id === 'publish' ? { ...stage, name: publishName } : stage,
     ),
-    members: membersOf(sale, ways, batches),
+    members,
+    recordsByPartition: members.partitions.map(({ records }) => records),
     timeline: timelineOf(sale),
     figures: Object.fromEntries(
       Object.entries(figures).filter((entry): entry is [string, number] => typeof entry[1] === 'number'),

@@ -30,9 +30,15 @@ export type Way = Readonly<Record<StageId | 'response' | 'wait', number>> & {
 /**
  * Reads the header `Server-Timing`. Storing the response is the second visit to the seat lock. The part of `requestMs`
  * that the API has not measured was spent before it saw the request: in the network, in the queue of new connections, or
- * behind other work of its process. That also includes the way back. `bankMs` is the payment's time in earlier requests.
+ * behind other work of its process. That also includes the way back. `bankMs` is the payment's time in earlier requests,
+ * and `waitedMs` the time in the generator.
  */
-export function parseSteps(header = '', requestMs?: number, bankMs?: number): NonNullable<OrderTimes['stepsMs']> {
+export function parseSteps(
+  header = '',
+  requestMs?: number,
+  bankMs?: number,
+  waitedMs?: number,
+): NonNullable<OrderTimes['stepsMs']> {
   const steps: Record<string, number> = {};
   let totalMs: number | undefined;
   for (const [, name = '', ms] of header.matchAll(/\b(gate|lock|store|payment|publish|total);dur=(\d+(?:\.\d+)?)/g)) {
@@ -43,6 +49,7 @@ export function parseSteps(header = '', requestMs?: number, bankMs?: number): No
   if (requestMs !== undefined && totalMs !== undefined)
     steps['arrival'] = Math.max(0, Math.round(10 * (requestMs - totalMs - (steps['gate'] ?? 0))) / 10);
   if (bankMs !== undefined) steps['payment'] = (steps['payment'] ?? 0) + Math.round(bankMs);
+  if (waitedMs !== undefined) steps['generator'] = Math.round(10 * waitedMs) / 10;
   return steps;
 }
 

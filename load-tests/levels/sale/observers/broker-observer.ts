@@ -3,13 +3,13 @@
  * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
  */
 import { reservationEvents } from '@seatlog/booking';
-import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import type { KafkaClient } from '@seatlog/kafka-client';
 import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import { createQuietClient } from '../../faults/quiet-client.ts';
 import { outagesOf, type StuckReplica } from '../measures/broker-outages.ts';
 import type { BrokerSigns, ShopSigns } from '../measures/measured-sale.ts';
 import { timesOf } from '../measures/order-stages.ts';
+import { connectTo } from './order-log.ts';
 import { PartitionObserver } from './partition-observer.ts';
 
 /** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
@@ -18,8 +18,6 @@ const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
 const MAX_ROUNDS = 10_000;
 const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
-/** So that the test notices at once when a broker is back. */
-const MAX_BACKOFF_MS = 100;
 /** An outage that is this much older than a period may still hold up its orders. */
 const LOOK_BACK_MS = 60_000;
 const WORKER_GROUP = 'db-writer';
@@ -118,12 +116,7 @@ export class BrokerObserver implements AsyncDisposable {
   }
 
   #connect(brokers: string): KafkaClient {
-    const client = createQuietClient({
-      brokers,
-      clientId: 'seatlog-lab',
-      retryBackoffMaxMs: MAX_BACKOFF_MS,
-      ...securityFromEnvironment(),
-    });
+    const client = connectTo(brokers);
     this.#clients.push(client);
     return client;
   }

@@ -10,23 +10,24 @@ export interface DecisionSource {
   read(orders: readonly OrderTimes[]): Decisions | Promise<Decisions>;
 }
 
-/** Resolves when `accepted` orders are decided, or none has been for `quietMs`. */
+/** Resolves when `accepted` orders are decided, or none has been for `quietMs`. Returns whether they all are. */
 export async function settle(
   source: Pick<DecisionSource, 'count'>,
   accepted: number,
   quietMs: number,
   signal: AbortSignal,
   intervalMs = SETTLE_INTERVAL_MS,
-) {
+): Promise<boolean> {
   let decided = -1;
   let progressAt = performance.now();
   while (performance.now() - progressAt < quietMs) {
     const current = await source.count();
-    if (current >= accepted) return;
+    if (current >= accepted) return true;
     if (current > decided) {
       decided = current;
       progressAt = performance.now();
     }
     await systemSleep(intervalMs, signal);
   }
+  return false;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ApiResponse } from '@seatlog/shop-client';
 import { expect, it } from 'vitest';
+import { statusInShop } from './order-status.ts';
 import { OrderWatcher } from './order-watcher.ts';
 
 it('L19 finds the decided orders among 2,000 with a few requests, although the first one is lost', async () => {
@@ -13,7 +14,7 @@ it('L19 finds the decided orders among 2,000 with a few requests, although the f
     const seats = [{ seatId: url, status: isDecided ? 'CONFIRMED' : 'PENDING' }];
     return Promise.resolve({ status: 200, body: { status: seats[0]!.status, seats } } as unknown as ApiResponse);
   };
-  using watcher = new OrderWatcher({ status });
+  using watcher = new OrderWatcher(statusInShop({ status }));
   for (let number = 0; number < 2000; number += 1) {
     const id = String(number);
     const order = { orderId: id, statusUrl: id, userId: id, idempotencyKey: id, orderedAt: 0, acceptedAt: 0 };
@@ -21,17 +22,19 @@ it('L19 finds the decided orders among 2,000 with a few requests, although the f
   }
   await expect.poll(() => watcher.backlog, { timeout: 60_000 }).toBe(1300);
   expect(requests).toBeLessThan(200);
-  expect(['1198', '1200', '199', '201'].map((id) => watcher.decisions.has(id))).toEqual([true, false, true, false]);
-  expect(['1198', '1200'].map((id) => watcher.seen.get(id)?.status)).toEqual(['CONFIRMED', undefined]);
+  expect(['1198', '1200', '199', '201'].map((id) => watcher.read().has(id))).toEqual([true, false, true, false]);
+  expect([1198, 1200].map((index) => watcher.orders[index]?.status)).toEqual(['CONFIRMED', 'PENDING']);
 });
 
 it('L19 sees a decision although its first two requests get no response', async () => {
   let requests = 0;
   const body = { status: 'CONFIRMED', seats: [{ seatId: 'a', status: 'CONFIRMED' }] };
   const confirmed = { status: 200, body, retryAfterMs: null };
-  using watcher = new OrderWatcher({
-    status: () => new Promise((resolve) => (requests += 1) > 2 && resolve(confirmed)),
-  });
+  using watcher = new OrderWatcher(
+    statusInShop({
+      status: () => new Promise((resolve) => (requests += 1) > 2 && resolve(confirmed)),
+    }),
+  );
   const order = { orderId: 'a', statusUrl: 'a', userId: 'a', idempotencyKey: 'a', orderedAt: 0, acceptedAt: 0 };
   watcher.add({ ...order, seatIds: ['a'], partitions: [0] });
   await expect.poll(() => watcher.backlog, { timeout: 60_000 }).toBe(0);
@@ -40,13 +43,15 @@ it('L19 sees a decision although its first two requests get no response', async 
 
 it('L19 does not repeat its requests to a shop that is always slow', async () => {
   const requests: string[] = [];
-  using watcher = new OrderWatcher({
-    status(id) {
-      requests.push(id);
-      const body = { status: 'CONFIRMED', seats: [{ seatId: id, status: 'CONFIRMED' }] };
-      return sleep(700, { status: 200, body, retryAfterMs: null });
-    },
-  });
+  using watcher = new OrderWatcher(
+    statusInShop({
+      status(id) {
+        requests.push(id);
+        const body = { status: 'CONFIRMED', seats: [{ seatId: id, status: 'CONFIRMED' }] };
+        return sleep(700, { status: 200, body, retryAfterMs: null });
+      },
+    }),
+  );
   for (const id of ['a', 'b']) {
     const order = { orderId: id, statusUrl: id, userId: id, idempotencyKey: id, orderedAt: 0, acceptedAt: 0 };
     watcher.add({ ...order, seatIds: [id], partitions: [0] });

@@ -1,162 +1,132 @@
 /**
- * Finds out when the orders of a running shop are decided, with nothing but its public API.
+ * Finds out from outside when orders are decided. The times are upper bounds.
  *
- * Polling every order would be a second load test. But a worker reads a partition in order: once a seat has a decision,
- * so have all earlier seats of its partition. A binary search per partition finds that point with a few requests. The
- * times are upper bounds, and later than the decisions by at most one round of these searches.
+ * Polling every order of a shop would be a second load test. But a worker reads a partition in order: once a seat has a
+ * decision, so have all earlier seats of its partition. A binary search in each such line of seats finds that point with a
+ * few requests. Nothing is known about the order in which a user's own service decides, so each of its orders is a line.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { StatusEntry } from '@seatlog/audit';
-import { eventIdOf } from '@seatlog/booking';
-import { systemSleep } from '@seatlog/runtime';
-import { type ApiResponse, type BookingApi, isTerminal, type NoResponse } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { Decision, Decisions } from '../outcomes/confirmations.ts';
-import type { AcceptedOrder } from '../buyers/generator.ts';
+import type { AcceptedOrder } from '../buyers/buyers.ts';
+import { type Decisions, decisionsOf } from '../outcomes/confirmations.ts';
 import type { DecisionSource } from './decision-source.ts';
+import { readInto, type ReadStatus, type SeenOrder } from './order-status.ts';
 
-/** In requests per second. The `rough` rate is for a caller that later gets the exact times from the database. */
-const MAX_RATES = { exact: 100, rough: 15 };
-const PAUSE = { minMs: 25, maxMs: 500, shareOfSilence: 0.1 };
-/**
- * A request to an API on a lost machine hangs until its timeout, and every order would seem to wait that long. So a request
- * is repeated, but only if it takes far longer than the last one. Repeating all requests to a slow shop would delay them more.
- */
-const REPEAT = { minDelayMs: 500, slowerFactor: 3, maxRequests: 6 };
+/** Each new order adds `perOrder` requests to those of a second. `rough` is for a caller that later reads the database. */
+const POLLING = {
+  exact: { perSecond: 100, perOrder: 0, minPauseMs: 20, maxPauseMs: 500 },
+  rough: { perSecond: 15, perOrder: 0, minPauseMs: 20, maxPauseMs: 500 },
+  unordered: { perSecond: 150, perOrder: 2, minPauseMs: 50, maxPauseMs: 1000 },
+};
+/** The pause of a line is this share of the time since it last moved. */
+const PAUSE_SHARE = 0.1;
+const TURN_MS = 20;
+const MAX_IN_FLIGHT = 64;
 
 interface Seat {
   readonly seatId: string;
-  readonly order: AcceptedOrder & { openSeats: number };
+  readonly order: SeenOrder;
+  /** Shared by the seats of the order. */
+  readonly open: Set<string>;
 }
 
-interface TimedResponse {
-  readonly response: ApiResponse | NoResponse;
-  readonly tookMs: number;
+interface Line {
+  /** Those without a decision, oldest first. */
+  readonly seats: Seat[];
+  movedAt: number;
+  dueAt: number;
 }
 
 export class OrderWatcher implements DecisionSource, Disposable {
-  orders = 0;
-  readonly decisions = new Map<string, Decision>();
-  /** The final status of each order that was polled, as its buyer would have seen it first. */
-  readonly seen = new Map<string, StatusEntry & { readonly acceptedAt: number }>();
-  readonly #api: Pick<BookingApi, 'status'>;
-  /** The seats without a decision, oldest first. Those whose partition the shop did not name share one queue. */
-  readonly #queues = new Map<number | undefined, Seat[]>();
-  readonly #msPerRequest: number;
-  readonly #stopping = new AbortController();
-  #requests = 0;
-  #lastResponseMs = 0;
-  /** When the last order was decided, or when the backlog began. */
-  #progressAt = 0;
+  readonly orders: SeenOrder[] = [];
+  readonly #readStatus: ReadStatus;
+  readonly #mode: keyof typeof POLLING;
+  /** A line goes to the end after each search, so that all get their turn. Seats whose partition is unknown share one. */
+  readonly #lines = new Map<unknown, Line>();
+  readonly #timer = setInterval(() => this.#turn(), TURN_MS).unref();
+  #decided = 0;
+  #inFlight = 0;
+  /** A search may use more requests than are left, which the next ones make up for. */
+  #requestsLeft = 0;
 
-  constructor(api: Pick<BookingApi, 'status'>, precision: keyof typeof MAX_RATES = 'exact') {
-    this.#msPerRequest = 1000 / MAX_RATES[precision];
-    this.#api = api;
-    this.#watch().catch(() => undefined);
+  constructor(readStatus: ReadStatus, mode: keyof typeof POLLING = 'exact') {
+    this.#readStatus = readStatus;
+    this.#mode = mode;
   }
 
   /** Accepted orders without a decision. */
   get backlog(): number {
-    return this.orders - this.decisions.size;
+    return this.orders.length - this.#decided;
   }
 
   add(accepted: AcceptedOrder): void {
-    const { seatIds, partitions = [] } = accepted;
-    if (this.backlog === 0) this.#progressAt = performance.now();
-    this.orders += 1;
-    const order = { ...accepted, openSeats: seatIds.length };
+    const order: SeenOrder = { ...accepted, status: 'UNKNOWN', soldSeatIds: [] };
+    const { seatIds, partitions, acceptedAt } = order;
+    const open = new Set(seatIds);
+    this.orders.push(order);
+    this.#requestsLeft += POLLING[this.#mode].perOrder;
     for (const [index, seatId] of seatIds.entries()) {
-      const queue = this.#queues.get(partitions[index]) ?? [];
-      this.#queues.set(partitions[index], queue);
-      queue.push({ seatId, order });
+      const key = this.#mode === 'unordered' ? order : partitions?.[index];
+      const line = this.#lines.getOrInsert(key, { seats: [], movedAt: acceptedAt, dueAt: acceptedAt + TURN_MS });
+      line.seats.push({ seatId, order, open });
     }
   }
 
   count(): number {
-    return this.decisions.size;
+    return this.#decided;
   }
 
   read(): Decisions {
-    return this.decisions;
+    return decisionsOf(this.orders);
   }
 
   [Symbol.dispose](): void {
-    this.#stopping.abort();
+    clearInterval(this.#timer);
   }
 
-  async #watch(): Promise<void> {
-    for (;;) {
-      const startedAt = performance.now();
-      this.#requests = 0;
-      await Promise.all(this.#queues.values().map((queue) => this.#advance(queue)));
-      const now = performance.now();
-      const silenceMs = this.backlog > 0 ? now - this.#progressAt : 0;
-      const pauseMs = Math.max(
-        PAUSE.minMs,
-        startedAt + this.#requests * this.#msPerRequest - now,
-        Math.min(PAUSE.maxMs, silenceMs * PAUSE.shareOfSilence),
-      );
-      await systemSleep(pauseMs, this.#stopping.signal);
+  #turn(): void {
+    const now = steadyNow();
+    this.#requestsLeft += (POLLING[this.#mode].perSecond * TURN_MS) / 1000;
+    for (const [key, line] of this.#lines) {
+      if (this.#requestsLeft < 1 || this.#inFlight >= MAX_IN_FLIGHT) break;
+      if (line.dueAt <= now) void this.#poll(key, line);
     }
+    this.#requestsLeft = Math.min(this.#requestsLeft, MAX_IN_FLIGHT);
   }
 
-  /** Begins with the newest seat, so that a shop that keeps up needs one request, and a lost order blocks nothing. */
-  async #advance(queue: Seat[]): Promise<void> {
+  async #poll(key: unknown, line: Line): Promise<void> {
+    const { minPauseMs, maxPauseMs } = POLLING[this.#mode];
+    line.dueAt = Infinity;
+    this.#inFlight += 1;
+    const decided = await this.#search(line.seats);
+    this.#inFlight -= 1;
+    const now = steadyNow();
+    if (line.seats.splice(0, decided).length > 0) line.movedAt = now;
+    line.dueAt = now + Math.min(maxPauseMs, Math.max(minPauseMs, PAUSE_SHARE * (now - line.movedAt)));
+    this.#lines.delete(key);
+    if (line.seats.length > 0) this.#lines.set(key, line);
+  }
+
+  /**
+   * Returns how many of the seats are decided. Begins with the newest, so that a shop that keeps up needs one request, and
+   * a lost order blocks nothing.
+   */
+  async #search(seats: readonly Seat[]): Promise<number> {
     let done = 0;
-    let open = queue.length;
-    for (let index = open - 1; done < open; index = Math.floor((done + open) / 2)) {
-      const isDecided = await this.#isDecided(queue[index] as Seat);
-      if (isDecided === null) break;
-      if (!isDecided) open = index;
-      else for (; done <= index; done += 1) this.#pass(queue[done] as Seat);
+    for (let open = seats.length, index = open - 1; done < open; index = Math.floor((done + open) / 2)) {
+      const { seatId, order } = seats[index] as Seat;
+      this.#requestsLeft -= 1;
+      const seen = await readInto(order, this.#readStatus);
+      if (seen === null) break;
+      if (!seen.some((seat) => seat.seatId === seatId && seat.status !== 'PENDING')) open = index;
+      else for (; done <= index; done += 1) this.#pass(seats[done] as Seat);
     }
-    queue.splice(0, done);
+    return done;
   }
 
-  /** Returns null if the shop does not say. */
-  async #isDecided({ seatId, order }: Seat): Promise<boolean | null> {
-    const { orderId, statusUrl, userId, idempotencyKey, acceptedAt } = order;
-    const response = await this.#statusOf(statusUrl);
-    const { status = '', seats } = response.body as { status?: string; seats?: { seatId: string; status: string }[] };
-    if (response.status !== 200 || !Array.isArray(seats)) return null;
-    if (isTerminal(status) && !this.seen.has(orderId))
-      this.seen.set(orderId, {
-        request: 'status',
-        at: steadyNow(),
-        eventId: eventIdOf(seatId),
-        orderId,
-        userId,
-        idempotencyKey,
-        status,
-        acceptedAt,
-      });
-    return seats.some((seat) => seat.seatId === seatId && seat.status !== 'PENDING');
-  }
-
-  /** Repeats a request that is slow, and returns the first response. */
-  async #statusOf(statusUrl: string): Promise<ApiResponse | NoResponse> {
-    const requests: Promise<TimedResponse>[] = [];
-    let first: TimedResponse | null = null;
-    do {
-      requests.push(this.#request(statusUrl));
-      const delayMs = Math.max(REPEAT.minDelayMs, REPEAT.slowerFactor * this.#lastResponseMs);
-      first = await Promise.race([...requests, sleep(delayMs, null, { ref: false })]);
-    } while (first === null && requests.length < REPEAT.maxRequests && !this.#stopping.signal.aborted);
-    const { response, tookMs } = first ?? (await Promise.race(requests));
-    if (response.status === 200) this.#lastResponseMs = tookMs;
-    return response;
-  }
-
-  async #request(statusUrl: string): Promise<TimedResponse> {
-    this.#requests += 1;
-    const sentAt = performance.now();
-    const response = await this.#api.status(statusUrl);
-    return { response, tookMs: performance.now() - sentAt };
-  }
-
-  #pass({ order }: Seat): void {
-    this.#progressAt = performance.now();
-    order.openSeats -= 1;
-    if (order.openSeats === 0) this.decisions.set(order.orderId, { at: steadyNow(), isRejected: false });
+  #pass({ seatId, order, open }: Seat): void {
+    open.delete(seatId);
+    if (open.size > 0) return;
+    order.decidedAt = steadyNow();
+    this.#decided += 1;
   }
 }

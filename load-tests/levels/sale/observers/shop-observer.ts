@@ -55,7 +55,8 @@ export interface ObserverAccess {
 }
 
 /** What a load needs to know about the shop, or about a user's own service. */
-export type SaleObserver = Pick<ShopObserver, 'shortAcceptQueue' | 'acks' | 'start' | 'signs' | 'admissionOf'>;
+export type SaleObserver = Pick<ShopObserver, 'start' | 'signs' | 'lag'> &
+  Partial<Pick<ShopObserver, 'shortAcceptQueue' | 'acks' | 'admissionOf'>>;
 
 export class ShopObserver implements AsyncDisposable {
   readonly databaseClock = new DatabaseClock();
@@ -120,10 +121,10 @@ export class ShopObserver implements AsyncDisposable {
     if (this.#database) this.#repeat(DATABASE_INTERVAL_MS, () => this.#sampleDatabase()).catch(() => undefined);
   }
 
-  /** Returns null if the database does not respond. */
-  async count(query: string, ...values: unknown[]): Promise<number | null> {
+  /** Returns undefined if the database does not respond. */
+  async count(query: string, ...values: unknown[]): Promise<number | undefined> {
     const result = await this.#database?.query<{ count: number }>(query, values).catch(() => undefined);
-    return result?.rows[0]?.count ?? null;
+    return result?.rows[0]?.count;
   }
 
   /** If acks changed around the time of an order, the weaker value counts, because only that can explain a loss. */
@@ -161,9 +162,7 @@ export class ShopObserver implements AsyncDisposable {
     };
   }
 
-  /** May be called twice. */
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#stopping.signal.aborted) return;
     this.#stopping.abort();
     await Promise.all([this.#database?.end(), this.#brokers?.[Symbol.asyncDispose]()]);
   }

@@ -27,7 +27,7 @@ function measure(fateOf: (index: number) => Fate) {
     orders,
     failedBuyers: having('failed', 'lost').map((buyer) => ({ ...buyer, reason: 'TIMEOUT' })),
     turnedAway: having('away').length,
-    buyerFailures: [],
+    explanations: {},
     fromSchedule: LatencyHistogram.of(orders.map(() => 10)).summary(),
   };
   const lostOrderIds = new Set(having('lost').map(({ userId }) => userId));
@@ -81,4 +81,9 @@ it('puts a buyer into the second of the order', () => {
     { ticketP99Ms: 3000, longestTicketMs: 3000, lostBuyers: 0 },
     { ticketP99Ms: NEVER_MS, longestTicketMs: 50, lostBuyers: 1 },
   ]);
+});
+
+it('says when nobody got a ticket, the longest time first', () => {
+  const { ticketGaps, figures } = measure((index) => (index >= 20 && index < 50 ? 'failed' : 50));
+  expect([ticketGaps[0], ticketGaps.length, figures['noTicketMs']]).toEqual([{ fromMs: 2000, toMs: 5050 }, 10, 3050]);
 });

@@ -4,7 +4,9 @@ import type { Failure, Latency, Measurement } from '../../../engine/run-folder/a
 import type { BuyerCounts, TicketPoint } from '../../../engine/run-folder/sale-facts.ts';
 import { NEVER_MS } from '../../../engine/statistics/numbers.ts';
 import { type Decisions, measureConfirmations, type OrderTimes, type Period, secondOf } from './confirmations.ts';
-import { addFailures, explain, REJECTED } from './failures.ts';
+import { listFailures, REJECTED } from './failures.ts';
+
+const MAX_GAPS = 10;
 
 export interface FailedBuyer {
   readonly userId: string;
@@ -16,11 +18,12 @@ export interface FailedBuyer {
 /** What the generator knows about its buyers. */
 export interface Visits {
   readonly counts: { readonly offered: number };
-  readonly orders: readonly (OrderTimes & { readonly userId: string })[];
+  readonly orders: readonly OrderTimes[];
   readonly failedBuyers: readonly FailedBuyer[];
   /** The buyers who ended without an order and without a failure. */
   readonly turnedAway: number;
-  readonly buyerFailures: readonly Failure[];
+  /** By the reason of a failure. */
+  readonly explanations: Readonly<Record<string, string>>;
   /** To the response, of the accepted orders. */
   readonly fromSchedule: Latency;
 }
@@ -31,6 +34,8 @@ export interface Ending extends Period {
 }
 
 export interface Outcomes extends Pick<Measurement, 'latencyMs' | 'figures'> {
+  /** The longest first, since the first buyer. */
+  readonly ticketGaps: readonly { readonly fromMs: number; readonly toMs: number }[];
   readonly buyers: BuyerCounts;
   readonly buyerFailures: readonly Failure[];
   readonly confirmations: NonNullable<Measurement['confirmations']>;
@@ -62,12 +67,14 @@ export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
   const kept = visits.orders.filter(({ orderId }) => !ending.lostOrderIds?.has(orderId));
   const { figures, timeline } = measureConfirmations(kept, ending.decisions, ending);
   const { p50: confirmP50Ms, p95: confirmP95Ms, p99: confirmP99Ms, max: confirmMaxMs } = toConfirmation;
-  const noTicketMs = Math.round(longestWithoutTicket(all, ending));
+  const ticketGaps = ticketGapsOf(all, ending);
+  const noTicketMs = (ticketGaps[0]?.toMs ?? 0) - (ticketGaps[0]?.fromMs ?? 0);
   const bySecond = Map.groupBy(all, ({ at }) => secondOf(at, ending.beganAt));
   const length = bySecond.keys().reduce((last, second) => Math.max(last, second), timeline.length);
   return {
     buyers,
     buyerFailures: failuresOf(all, visits),
+    ticketGaps,
     latencyMs: { fromSchedule, toConfirmation },
     figures: { ...figures, confirmP50Ms, confirmP95Ms, confirmP99Ms, confirmMaxMs, noTicketMs },
     confirmations: Array.from({ length }, (_, index) => ({
@@ -113,35 +120,35 @@ function withUnserved(latency: Latency, served: number, unserved: number): Laten
   return { ...latency, p50: at(50), p95: at(95), p99: at(99), p999: at(99.9), max: NEVER_MS };
 }
 
-function failuresOf(buyers: readonly Buyer[], { buyerFailures }: Visits): Failure[] {
-  const explanations = new Map(buyerFailures.map(({ reason, explanation }) => [reason, explanation]));
+function failuresOf(buyers: readonly Buyer[], { explanations }: Visits): Failure[] {
   const reasons = buyers.flatMap((buyer) => (buyer.outcome === 'failed' ? buyer.reason : []));
-  return addFailures(
-    [...Map.groupBy(reasons, (reason) => reason)].map(([reason, { length: count }]) => {
-      return { reason, count, explanation: explanations.get(reason) ?? explain(reason) };
-    }),
-  );
+  const counts = [...Map.groupBy(reasons, String)].map(([reason, { length }]) => [reason, length] as const);
+  return listFailures(Object.fromEntries(counts), explanations);
 }
 
-/** The longest time from a buyer's order, or from a ticket while others still waited, to the next ticket of anybody. */
-function longestWithoutTicket(buyers: readonly Buyer[], { beganAt, sellingMs, observedUntil }: Period): number {
+/** The longest times from a buyer's order, or from a ticket while others still waited, to the next ticket of anybody. */
+function ticketGapsOf(buyers: readonly Buyer[], { beganAt, sellingMs, observedUntil }: Period) {
   const changes = buyers
     .flatMap((buyer) => [
       { at: buyer.at, waiting: Number(buyer.outcome === 'ticket' || buyer.outcome === 'unfinished') },
       ...(buyer.outcome === 'ticket' ? [{ at: buyer.ticketAt, waiting: -1 }] : []),
     ])
     .sort((a, b) => a.at - b.at || b.waiting - a.waiting);
-  let longest = 0;
+  const gaps: { fromMs: number; toMs: number }[] = [];
+  const addGap = (from: number, to: number) =>
+    gaps.push({ fromMs: Math.round(from - beganAt), toMs: Math.round(to - beganAt) });
   let waiting = 0;
   let since: number | null = null;
   for (const change of changes) {
     since ??= change.at;
-    longest = Math.max(longest, change.at - since);
     waiting += change.waiting;
-    if (change.waiting < 0) since = waiting > 0 ? change.at : null;
+    if (change.waiting >= 0) continue;
+    addGap(since, change.at);
+    since = waiting > 0 ? change.at : null;
   }
-  const end = waiting > 0 ? observedUntil : beganAt + sellingMs;
-  return Math.max(longest, end - (since ?? end));
+  if (since !== null)
+    addGap(since, Math.max(changes.at(-1)?.at ?? 0, waiting > 0 ? observedUntil : beganAt + sellingMs));
+  return gaps.sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs)).slice(0, MAX_GAPS);
 }
 
 function ticketPointOf(buyers: readonly Buyer[]): TicketPoint {

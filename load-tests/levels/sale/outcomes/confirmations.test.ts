@@ -4,7 +4,7 @@ import { measureConfirmations } from './confirmations.ts';
 /** Ten orders per second for 9 s, each accepted 10 ms after it was sent. */
 function measure(decidedAt: (acceptedAt: number, index: number) => number | null, isRejected = false) {
   const orders = Array.from({ length: 90 }, (_, index) => {
-    return { orderId: String(index), orderedAt: 100 * index, acceptedAt: 100 * index + 10 };
+    return { orderId: String(index), userId: '', orderedAt: 100 * index, acceptedAt: 100 * index + 10 };
   });
   const decisions = orders.flatMap(({ orderId, acceptedAt }, index) => {
     const at = decidedAt(acceptedAt, index);

@@ -1,5 +1,6 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
 import type { ConfirmationPoint } from '../../../engine/run-folder/attempt.ts';
+import type { SeenOrder } from '../observers/order-status.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
 export const PROMPT_MS = 1000;
@@ -7,6 +8,7 @@ export const PROMPT_MS = 1000;
 /** All times here are from the steady clock of the test, in milliseconds since the epoch. */
 export interface OrderTimes {
   readonly orderId: string;
+  readonly userId: string;
   readonly orderedAt: number;
   readonly acceptedAt: number;
   readonly seatIds?: readonly string[];
@@ -31,6 +33,18 @@ export interface Decision {
 
 /** By order id. */
 export type Decisions = ReadonlyMap<string, Decision>;
+
+/** `isSeatTaken` says whether another buyer has the seat of a rejected order. */
+export function decisionsOf(orders: readonly SeenOrder[], isSeatTaken?: (order: SeenOrder) => boolean): Decisions {
+  const decisions = new Map<string, Decision>();
+  for (const order of orders) {
+    const { orderId, decidedAt: at, status } = order;
+    const isRejected = status === 'REJECTED';
+    if (at !== undefined)
+      decisions.set(orderId, { at, isRejected, isSeatTaken: isRejected && isSeatTaken?.(order) === true });
+  }
+  return decisions;
+}
 
 export interface Period {
   readonly beganAt: number;
@@ -58,8 +72,6 @@ export function waitsOf(orders: readonly OrderTimes[], decisions: Decisions, { o
   });
 }
 
-const lowest = (values: readonly number[]): number => values.reduce((min, value) => Math.min(min, value), Infinity);
-
 /** `orders` must not contain lost ones, because these do not wait for anything. */
 export function measureConfirmations(
   orders: readonly OrderTimes[],
@@ -72,14 +84,11 @@ export function measureConfirmations(
     const decision = decisions.get(order.orderId);
     return decision === undefined || decision.isRejected ? [] : { ...order, at: decision.at };
   });
-  const responseMs = orders.map(({ acceptedAt, orderedAt }) => acceptedAt - orderedAt);
-  const confirmMs = confirmed.map(({ at, orderedAt }) => at - orderedAt);
   const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
   return {
     figures: {
       confirmedPerSecond: (1000 * inTime.length) / sellingMs,
       confirmed: confirmed.length,
-      ...(confirmed.length > 0 && { minMs: lowest(responseMs), confirmMinMs: lowest(confirmMs) }),
       maxBacklog: peakOf(waits).backlog,
       ...drainOf(waits),
       stallMs: Math.round(stallsOf(waits).reduce((max, { from, to }) => Math.max(max, to - from), 0)),

@@ -16,7 +16,7 @@ export const NOT_SENT = 'NOT_SENT';
 export const REJECTED = 'REJECTED';
 export const DRIVER_ERROR = 'DRIVER_ERROR';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
-/** The last request of a buyer who gave up while the bank was still working. */
+/** The last request of a buyer who gave up while the bank was still working. The shop may accept the order later. */
 export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
 /** The shop reports it as a decline, but no bank has seen the card. */
 const PAYMENT_FAILED = 'PAYMENT_FAILED';
@@ -68,19 +68,17 @@ export function explain(reason: string, response?: ApiResponse | NoResponse, ser
   if (response?.status === null) return `the connection failed (${response.reason})`;
   if (response === undefined) return reason === 'OVERLOADED' ? overloaded : reason;
   const detail = response.body['detail'];
-  if (reason === DRIVER_ERROR) return `the driver's ${String(detail)}`;
+  if (reason === DRIVER_ERROR) return String(detail);
   const text = typeof detail === 'string' ? `"${detail.slice(0, MAX_DETAIL_LENGTH)}"` : `status ${response.status}`;
   return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
 }
 
-/** The shop goes on with such a payment, and may accept its order after the sale. */
-export const hasUndecidedPayments = (failures: readonly Failure[] = []): boolean =>
-  failures.some(({ reason }) => reason === PAYMENT_UNDECIDED);
-
 /** Returns one entry per reason, the most frequent first. */
-export function addFailures(failures: readonly Failure[]): Failure[] {
-  return [...Map.groupBy(failures, ({ reason }) => reason).values()]
-    .map((same) => same.reduce((a, b) => ({ ...a, count: a.count + b.count })))
-    .filter(({ count }) => count > 0)
+export function listFailures(
+  counts: Readonly<Record<string, number>>,
+  explanations: Readonly<Record<string, string>>,
+): Failure[] {
+  return Object.entries(counts)
+    .map(([reason, count]) => ({ reason, count, explanation: explanations[reason] ?? explain(reason) }))
     .sort((a, b) => b.count - a.count);
 }

@@ -1,6 +1,6 @@
 import type { AuditFacts, JournalEntry, ReservationOutcome } from '@seatlog/audit';
 import { expect, it } from 'vitest';
-import { lateOrdersInSeatMap, lateOrdersInStores } from './late-orders.ts';
+import { lateOrdersInStores } from './late-orders.ts';
 
 const unknown = { type: 'unknown', reason: 'the buyer stopped waiting' } as const;
 const entry = (userId: string, outcome: ReservationOutcome, seatId = userId): JournalEntry => ({
@@ -21,5 +21,4 @@ it('finds the orders that the shop accepted after their buyers had left', () => 
   const log = { reservationEvents: ['in-log', 'stored', 'retried', 'stranger'].map((id) => ({ value: seat(id) })) };
   const facts = { journal, log, database: { reservations: [seat('stored')] } } as unknown as AuditFacts;
   expect([...lateOrdersInStores(facts)]).toEqual(['in-log', 'stored']);
-  expect(lateOrdersInSeatMap(journal, new Set(['stored', 'retried', 'stranger']))).toBe(1);
 });

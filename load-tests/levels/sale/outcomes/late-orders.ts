@@ -29,11 +29,3 @@ export function lateOrdersInStores({ journal, log, database }: AuditFacts): Read
     ),
   );
 }
-
-/** From outside, only their seats show them. `soldSeatIds` are sold, but in no order that a buyer of the test knows. */
-export function lateOrdersInSeatMap(journal: readonly JournalEntry[], soldSeatIds: ReadonlySet<string>): number {
-  const unclaimed = new Set(soldSeatIds);
-  return unansweredIn(journal).filter(
-    ({ seatIds }) => seatIds.every((id) => unclaimed.has(id)) && seatIds.every((id) => unclaimed.delete(id)),
-  ).length;
-}

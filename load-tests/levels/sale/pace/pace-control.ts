@@ -13,7 +13,7 @@ const EVENT_LIMITS: readonly unknown[] = ['seats', 'shoppers', 'operator'];
 export interface ControlledSale {
   readonly bookingApiUrl: string;
   readonly eventIds: readonly string[];
-  readonly operatorSecret: string | undefined;
+  readonly operatorSecret?: string | undefined;
 }
 
 export class PaceControl implements AsyncDisposable {

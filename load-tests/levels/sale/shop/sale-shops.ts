@@ -1,9 +1,9 @@
 /** Provides the shop of each sale: a new one, or the one that the cells of a run share. */
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
+import { connectTo, groupsOf } from '../observers/order-log.ts';
 import { setSwitches } from './api-switches.ts';
 import { readTour } from '../venue.ts';
 import {
@@ -119,12 +119,8 @@ export class SaleShops implements AsyncDisposable {
   /** A rebalance must not fall into the measurement. External brokers may still list the workers of earlier sales. */
   async #waitForWorkers({ endpoints: { brokers }, cluster }: Stack, workers: number): Promise<void> {
     if (cluster === null) return;
-    await using client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
-    const admin = client.admin();
-    const haveJoined = async (): Promise<boolean> => {
-      const [group] = await admin.describeGroups(['db-writer']);
-      return group?.state === 'Stable' && group.members.length === workers;
-    };
+    await using client = connectTo(brokers);
+    const haveJoined = async () => (await groupsOf(client, (members) => members === workers)).includes('db-writer');
     await until('all workers have their partitions', haveJoined, { signal: this.#context.signal });
   }
 }

@@ -1,6 +1,5 @@
 /** Starts the system for one sale. */
 import { reservationEvents } from '@seatlog/booking';
-import { createClient } from '@seatlog/kafka-client';
 import { CommandError } from '@seatlog/runtime';
 import type { SimulatorSettings } from '@seatlog/payments';
 import { externalServices, type Stack, type StackOptions, startTicketing } from '@seatlog/ticketing-stack';
@@ -13,6 +12,7 @@ import type { Phase } from '../buyers/generator.ts';
 import { isSpike, parseMix, parseShares, profiles } from '../buyers/profiles.ts';
 import { needs, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { BASKET_HOLD_MS } from '../buyers/seat-requests.ts';
+import { connectTo } from '../observers/order-log.ts';
 import { createTour, createVenue, type Venue } from '../venue.ts';
 
 /** The generator and the audit keep all orders in memory. */
@@ -54,14 +54,10 @@ export function yieldsToGenerator(settings: Settings): boolean {
   return isSpike(settings) && typeof settings.rate === 'number' && settings.rate >= YIELDING_RATE;
 }
 
-export function plannedBuyers({ rate }: Settings, seconds: number): number {
-  return Number(rate) * seconds;
-}
-
 export type Venues = Readonly<Record<Phase, Venue>>;
 
 export function seatsFor(settings: Settings, seconds: number): number {
-  const seats = plannedBuyers(settings, seconds) * (1 + parseMix(settings.mix).pairs);
+  const seats = Number(settings.rate) * seconds * (1 + parseMix(settings.mix).pairs);
   return Math.min(MAX_SEATS, Math.ceil(seats * SPARE_SEATS));
 }
 
@@ -149,7 +145,7 @@ export async function startSaleStack(
 export const changesMinIsr = (settings: Settings): boolean => settings['min-isr'] !== Math.max(1, settings.brokers - 1);
 
 async function setMinIsr(brokers: string, count: number): Promise<void> {
-  await using client = createClient({ brokers, clientId: 'seatlog-lab' });
+  await using client = connectTo(brokers);
   const resource = { type: 'topic', name: reservationEvents.name } as const;
   await client.admin().alterConfigs([{ resource, set: { 'min.insync.replicas': String(count) } }]);
 }

@@ -1,37 +1,17 @@
 /** Starts a user's own service for one sale: the servers of the shop, and then the commands of the study. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import { CommandProcess, freePort, type ManagedProcess, type ProcessExit, until } from '@seatlog/local-stack';
-import { abortable } from '@seatlog/runtime';
 import { type Servers, startServers } from '@seatlog/ticketing-stack';
 import { type Service, SET_UP } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../../engine/runner/subject.ts';
 import { serviceProcesses } from '../faults/sale-faults.ts';
+import { connectTo } from '../observers/order-log.ts';
 import { serverOptions } from './sale-stack.ts';
+import type { StartSteps } from './start-steps.ts';
 
-/** For each step of a start. A compiler or a virtual machine can be that slow on a busy machine. */
-const MIN_START_LIMIT_MS = 120_000;
-const REMINDER_MS = 10_000;
 const LOG_LINES = 15;
-
-export const startLimitMs = ({ plan }: SubjectContext): number =>
-  Math.max(MIN_START_LIMIT_MS, plan.load?.settleMs ?? 0);
-
-/** Says every few seconds what takes so long, and fails after the limit of a start. */
-export async function startStep<Result>(
-  context: SubjectContext,
-  what: string,
-  work: Promise<Result>,
-  limitMs = startLimitMs(context),
-): Promise<Result> {
-  const late = Promise.withResolvers<never>();
-  const problem = `The test has waited ${limitMs / 1000} s for ${what}. If that is only slow, set a longer --settle.`;
-  using _deadline = setTimeout(() => late.reject(new Error(problem)), limitMs);
-  using _reminder = setInterval(() => context.onProgress(`still waiting for ${what}`), REMINDER_MS);
-  return await abortable(Promise.race([work, late.promise]), context.signal);
-}
 
 function lastLines(process: ManagedProcess): string {
   const lines = process.logTail().trimEnd().split('\n').slice(-LOG_LINES).join('\n  ');
@@ -69,7 +49,7 @@ export class ServiceStack implements AsyncDisposable {
     return new ServiceStack(context, settings, service, servers, port);
   }
 
-  private constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
+  constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
     // A service that listens on `localhost` may have only one of its two addresses.
     this.url = `http://localhost:${port}`;
     this.processes = new Map(servers.processes);
@@ -88,11 +68,11 @@ export class ServiceStack implements AsyncDisposable {
   }
 
   /** Runs the set-up, starts the processes, and resolves when the API accepts connections. */
-  async start(): Promise<void> {
+  async start(steps: StartSteps): Promise<void> {
     if (this.cluster === null) await this.#noteExisting();
     if (SET_UP in this.#service.commands) {
       const setUp = await this.#run(SET_UP, SET_UP);
-      const exit = await startStep(this.#context, `${SET_UP} to exit`, setUp.exited);
+      const exit = await steps.wait(`${SET_UP} to exit`, setUp.exited, [setUp]);
       if (exit.code !== 0) throw new SetUpError(`${SET_UP} exited with ${exitText(exit)}.\n${lastLines(setUp)}`);
     }
     for (const [name, command] of serviceProcesses(this.#settings)) {
@@ -109,15 +89,15 @@ export class ServiceStack implements AsyncDisposable {
       await once(socket, 'connect').finally(() => socket.destroy());
       return true;
     };
-    const open = until('the port is open', accepts, {
-      intervalMs: 100,
-      timeoutMs: Infinity,
-      signal: this.#stopping.signal,
-    });
-    await startStep(
-      this.#context,
-      `api to listen on the port in its variable PORT, ${port}`,
-      Promise.race([open, this.crash]),
+    const { signal } = this.#stopping;
+    const open = until('the port is open', accepts, { intervalMs: 100, timeoutMs: Infinity, signal });
+    await steps.wait(`api to listen on the port in its variable PORT, ${port}`, open, this.running('api'));
+  }
+
+  /** Returns the processes of one command. */
+  running(command: string): ManagedProcess[] {
+    return serviceProcesses(this.#settings).flatMap(
+      ([name, own]) => (own === command && this.processes.get(name)) || [],
     );
   }
 
@@ -160,23 +140,14 @@ export class ServiceStack implements AsyncDisposable {
   async #noteExisting(): Promise<void> {
     const { topic, group } = this.#context.plan.load ?? {};
     if (topic === undefined) return;
-    const connectClient = () =>
-      createClient({ brokers: this.endpoints.brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
-    await using client = connectClient();
+    await using client = connectTo(this.endpoints.brokers);
     if ((await client.admin().listTopics()).some(({ name }) => name === topic)) return;
     const isNewGroup = (await client.admin().listGroups()).every(({ groupId }) => groupId !== group);
     this.#removeCreated = async () => {
-      await using later = connectClient();
+      await using later = connectTo(this.endpoints.brokers);
       // A failed set-up has created neither.
-      if (group !== undefined && isNewGroup)
-        await later
-          .admin()
-          .deleteGroups([group])
-          .catch(() => undefined);
-      await later
-        .admin()
-        .deleteTopics([topic])
-        .catch(() => undefined);
+      const groups = group !== undefined && isNewGroup ? [group] : [];
+      await Promise.allSettled([later.admin().deleteGroups(groups), later.admin().deleteTopics([topic])]);
     };
   }
 }

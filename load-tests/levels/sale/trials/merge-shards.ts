@@ -9,14 +9,14 @@ import type { Settings } from '../../../engine/plan/settings.ts';
 import type { Attempt, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
 import type { RunFolder } from '../../../engine/run-folder/run-folder.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
-import { addCounts, addLatencies, addNumbers } from './add-loads.ts';
+import type { LoadResult } from '../buyers/generator.ts';
+import { addLoads, addNumbers, measureLoad } from '../measures/measure-load.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
-import { type FailedBuyer, measureOutcomes } from '../outcomes/buyer-outcomes.ts';
-import type { Period } from '../outcomes/confirmations.ts';
-import { addFailures, hasUndecidedPayments } from '../outcomes/failures.ts';
+import type { SeenOrder } from '../observers/order-status.ts';
+import { decisionsOf } from '../outcomes/confirmations.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
-import { type CheckedOrder, decisionsOf, outsideVerdict } from '../verdict/outside-check.ts';
+import { outsideVerdict } from '../verdict/outside-check.ts';
 import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';
 
 const MAX_FILE_BYTES = 500 * 2 ** 20;
@@ -27,10 +27,9 @@ interface ShardRun {
   readonly load: LoadPlan;
   readonly attempt: Attempt;
   readonly details: {
-    readonly beganAt: number;
+    readonly load: LoadResult;
     readonly seatMapViolations: readonly string[];
-    readonly failedBuyers: readonly FailedBuyer[];
-    readonly signs?: ShopSigns;
+    readonly signs: ShopSigns;
   };
 }
 
@@ -41,66 +40,57 @@ export async function mergeShards(
 ): Promise<{ readonly plan: Plan & { readonly load: LoadPlan }; readonly attempt: Attempt }> {
   const shards = folders.map(readShard);
   const first = checkComplete(shards);
-  const attempts = shards.map(({ attempt }) => attempt);
   const orders = shards.flatMap(({ path }) =>
     readTextFile(join(path, ORDERS_FILE), { maxBytes: MAX_FILE_BYTES })
       .split('\n')
-      .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as CheckedOrder))),
+      .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as SeenOrder))),
   );
-  const settings = first.plan.cells[0]?.settings as Settings;
-  const ofSeatMaps = shards.flatMap(({ details }) => details.seatMapViolations);
-  const outside = outsideVerdict(orders, ofSeatMaps);
-  const { lostOrderIds, acceptedAfterLeaving, ...checked } =
-    stores === undefined
-      ? outside
-      : await withFullAudit(outside, stores, {
-          journal: shards.flatMap(({ path }) => readJournal(join(path, JOURNAL_FILE))),
-          settings,
-          settleMs: first.load.settleMs,
-          signal,
-          expectsLateOrders: attempts.some(({ failures }) => hasUndecidedPayments(failures)),
-        });
-  const { shop } = first.attempt;
-  const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
-  const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
-  const period = periodOf(shards, kept);
-  const decisions = decisionsOf(kept);
-  const counts = addCounts(attempts.map((one) => one.counts));
-  const visits = {
-    counts,
+  const loads = shards.map(({ details }) => details.load);
+  const beganAt = Math.min(...loads.map((one) => one.beganAt));
+  const endedAt = Math.max(...loads.map((one) => one.beganAt + one.sellingMs));
+  const load = {
+    ...loads.reduce(addLoads),
     orders,
-    failedBuyers: shards.flatMap(({ details }) => details.failedBuyers),
-    turnedAway: sum(attempts.map(({ buyers }) => buyers?.turnedAway ?? 0)),
-    buyerFailures: attempts.flatMap(({ buyerFailures = [] }) => buyerFailures),
-    fromSchedule: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSchedule)),
+    beganAt,
+    sellingMs: endedAt - beganAt,
+    seconds: first.attempt.seconds,
   };
-  const outcomes = measureOutcomes(visits, { ...period, decisions, lostOrderIds });
-  const tables = measureSale({ ...first.details.signs, ...period, orders: kept, decisions });
-  const load: Attempt = {
+  const outside = outsideVerdict(
+    orders,
+    shards.flatMap(({ details }) => details.seatMapViolations),
+  );
+  const journal = stores ? shards.flatMap(({ path }) => readJournal(join(path, JOURNAL_FILE))) : [];
+  const sale = { journal, load, settings: first.plan.cells[0]?.settings as Settings, signal };
+  const { lostOrderIds, ...checked } = await withFullAudit(outside, stores, sale, first.load.settleMs);
+  const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
+  const observedUntil = kept.reduce((last, { checkedAt = 0 }) => Math.max(last, checkedAt), endedAt);
+  const ending = { decisions: decisionsOf(kept), observedUntil, lostOrderIds };
+  const measured = measureLoad(load, ending);
+  const tables = measureSale({ ...first.details.signs, ...load, ...ending, orders: kept });
+  const worst = (name: string) => ({ [name]: Math.max(...shards.map(({ attempt }) => attempt.figures[name] ?? 0)) });
+  const { shop } = first.attempt;
+  const attempt: Attempt = {
     ...first.attempt,
+    ...measured,
     ...tables,
-    ...outcomes,
-    generatorDelayP99Ms: Math.max(...attempts.map(({ generatorDelayP99Ms = 0 }) => generatorDelayP99Ms)),
-    counts,
-    latencyMs: { ...outcomes.latencyMs, fromSend: addLatencies(attempts.map(({ latencyMs }) => latencyMs.fromSend)) },
+    ...checked,
     figures: {
-      ...addFigures(attempts),
-      ...outcomes.figures,
+      ...worst('standstillMs'),
+      ...worst('lateStartMs'),
+      ...measured.figures,
       ...tables.figures,
-      seatsSold,
-      ...(acceptedAfterLeaving !== undefined && { acceptedAfterLeaving }),
+      ...checked.figures,
     },
-    failures: addFailures(attempts.flatMap(({ failures = [] }) => failures)),
     cpuMsPerThousand: {},
     peakCores: {},
-    series: addSeries(shards),
+    series: addSeries(shards, beganAt),
     details: undefined,
     ...(shop && { shop: { ...shop, acksOfLost: lostOrderIds?.size && shop.acks.length === 1 ? shop.acks : [] } }),
   };
   const note = `${shards.length} shards sent the load, the first with: ${first.plan.command}. The latency of a single second is that of the slowest shard.`;
   return {
     plan: { ...first.plan, load: { ...first.load, shard: undefined }, notes: [...first.plan.notes, note] },
-    attempt: { ...load, ...checked },
+    attempt,
   };
 }
 
@@ -144,30 +134,12 @@ function checkComplete(shards: readonly ShardRun[]): ShardRun {
   return first;
 }
 
-function periodOf(shards: readonly ShardRun[], orders: readonly CheckedOrder[]): Period {
-  const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
-  const endedAt = Math.max(
-    ...shards.map(({ details, attempt }) => details.beganAt + (attempt.figures['sellingMs'] ?? 0)),
-  );
-  const observedUntil = orders.reduce((last, { checkedAt = 0 }) => Math.max(last, checkedAt), endedAt);
-  return { beganAt, sellingMs: endedAt - beganAt, observedUntil };
-}
-
-/** Times cannot be added, so the largest one stands for all. */
-function addFigures(attempts: readonly Attempt[]): Record<string, number> {
-  const total = addNumbers(attempts.map(({ figures }) => figures));
-  for (const name of Object.keys(total).filter((one) => one.endsWith('Ms')))
-    total[name] = Math.max(...attempts.map(({ figures }) => figures[name] ?? 0));
-  return total;
-}
-
-function addSeries(shards: readonly ShardRun[]): SeriesPoint[] {
-  const beganAt = Math.min(...shards.map(({ details }) => details.beganAt));
+function addSeries(shards: readonly ShardRun[], beganAt: number): SeriesPoint[] {
   const points = shards
     .flatMap(({ attempt, details }) =>
       attempt.series.map((point) => ({
         ...point,
-        second: point.second + Math.round((details.beganAt - beganAt) / 1000),
+        second: point.second + Math.round((details.load.beganAt - beganAt) / 1000),
       })),
     )
     .sort((a, b) => a.second - b.second);
@@ -180,7 +152,7 @@ function addSeries(shards: readonly ShardRun[]): SeriesPoint[] {
       second,
       offered: sum(same.map(({ offered }) => offered)),
       acked: sum(same.map(({ acked }) => acked)),
-      failures: addNumbers(same.map(({ failures = {} }) => failures)),
+      failures: addNumbers(...same.map(({ failures = {} }) => failures)),
       delivered: sum(same.map(({ delivered }) => delivered)),
       ...{ isr: null, lag: max('lag'), p50Ms: max('p50Ms'), p99Ms: max('p99Ms') },
     };

@@ -1,315 +1,377 @@
-/** One sale in a shop of the lab, from the opening order to the audit. */
-import { reservationEvents } from '@seatlog/booking';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { query, until } from '@seatlog/local-stack';
-import type { Stack } from '@seatlog/ticketing-stack';
-import { abortable, CommandError, systemSleep } from '@seatlog/runtime';
-import { type AuditFacts, collectWhenIdle, Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
-import { BookingApi } from '@seatlog/shop-client';
-import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { Settings } from '../../../engine/plan/settings.ts';
-import type { CapacityStep, FaultRecord, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
-import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
-import { setSwitches } from '../shop/api-switches.ts';
-import { PROMPT_MS } from '../outcomes/confirmations.ts';
-import { hasUndecidedPayments } from '../outcomes/failures.ts';
-import { saleFigures, saleVerdict, withEffect } from '../verdict/sale-verdict.ts';
-import { FaultInjector } from '../faults/fault-injector.ts';
-import { afterReconciliation, withoutLateOrders } from '../verdict/full-audit.ts';
-import type { LoadResult } from '../buyers/generator.ts';
-import { captureTimes } from '../observers/capture-times.ts';
-import { mailFigures } from '../observers/mail-times.ts';
-import { profiles } from '../buyers/profiles.ts';
-import { placeOpeningOrder } from '../shop/opening-order.ts';
-import { OrderWatcher } from '../observers/order-watcher.ts';
-import { buyersBeforeFault } from '../faults/sale-faults.ts';
-import { type Processes, SaleLoad } from './sale-load.ts';
-import { type DecisionSource, settle } from '../observers/decision-source.ts';
-import type { SaleGenerator } from '../buyers/start-generator.ts';
-import { FIRST_WARM_UP, type SaleShop } from '../shop/sale-shops.ts';
-import { plannedBuyers, WARM_UP_SHARE } from '../shop/sale-stack.ts';
-import { ShopObserver } from '../observers/shop-observer.ts';
-import { storedDecisions } from '../observers/stored-decisions.ts';
-import { WorkerCounters } from '../observers/worker-counters.ts';
-import { eventIdsOf, hallOf, type Venue } from '../venue.ts';
-
-/** Includes cancelled orders, so that the count never falls. */
-const CONFIRMED_ORDERS = `SELECT count(*)::int FROM orders WHERE event_id = ANY($1) AND status IN ('CONFIRMED', 'CANCELLED')`;
 /**
- * A worker rejects an order whose other seats are not in the log after two minutes. No buyer retries after the sale, so
- * the audit lets that time pass at once.
+ * One sale: sends the buyers, injects the faults, and measures what comes of them. A subclass provides the seller, which is
+ * a temporary shop, a running one, or a user's own service, and checks it at the end.
  */
-const AGE_PENDING_ORDERS = `UPDATE orders SET created_at = created_at - interval '2 minutes'
-  WHERE id IN (SELECT id FROM orders WHERE event_id = ANY($1) AND status = 'PENDING'
-    AND created_at BETWEEN now() - interval '2 minutes' AND now() - interval '2 seconds' FOR UPDATE SKIP LOCKED)`;
-const AGE_INTERVAL_MS = 1000;
-const NOT_COUNTED = 'the database does not respond, so confirmed orders are counted only when it is back';
-const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revision + 1 WHERE id = ANY($1)';
-/** The services read the events once a second, and then load the hall of a changed one. */
-const CATALOGUE_MS = 3000;
-/** A search for the pace opens the queue of each date before the first fan comes. */
-const OPEN_QUEUE_MS = 300;
-const SAMPLE_CONNECTIONS = 4;
-const MAX_SESSIONS = 2000;
-/** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
-const CROWD_SESSIONS = 50;
+import { addAbortListener } from 'node:events';
+import { abortable, errorMessage, systemSleep } from '@seatlog/runtime';
+import type { Simulated } from '@seatlog/view-contracts';
+import { curveSchedule } from '../../../engine/generator/arrival-schedule.ts';
+import { CLOCK_ORIGIN, steadyNow } from '../../../engine/generator/steady-clock.ts';
+import { acceptQueueRemedy } from '../../../engine/machine/network-limits.ts';
+import { Standstills } from '../../../engine/machine/standstills.ts';
+import { type LoadPlan, MAX_LATE_START_MS } from '../../../engine/plan/load-plan.ts';
+import type { Settings } from '../../../engine/plan/settings.ts';
+import type {
+  CapacityStep,
+  FaultRecord,
+  LimitStep,
+  Measurement,
+  SeriesPoint,
+} from '../../../engine/run-folder/attempt.ts';
+import type { FoundPace } from '../../../engine/run-folder/rehearsal.ts';
+import { findCapacity } from '../../../engine/runner/load-steps.ts';
+import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
+import { judgeThresholds, limitOf, limitsOf } from '../../../engine/statistics/load-figures.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import type { AcceptedOrder } from '../buyers/buyers.ts';
+import type { GeneratorEvent, GeneratorJob, LoadResult } from '../buyers/generator.ts';
+import { parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
+import type { SaleGenerator } from '../buyers/start-generator.ts';
+import type { FaultInjector } from '../faults/fault-injector.ts';
+import { fanTimeOf } from '../measures/fan-time.ts';
+import { addLoads, type LoadMeasurement, measureLoad } from '../measures/measure-load.ts';
+import { measureSale } from '../measures/measure-sale.ts';
+import { type DecisionSource, settle } from '../observers/decision-source.ts';
+import type { OrderWatcher } from '../observers/order-watcher.ts';
+import type { SaleObserver } from '../observers/shop-observer.ts';
+import type { Decisions } from '../outcomes/confirmations.ts';
+import { largerSale } from '../pace/larger-sale.ts';
+import { type ControlledSale, PaceControl } from '../pace/pace-control.ts';
+import { PaceSearch } from '../pace/pace-search.ts';
+import { MAX_BUYERS, WARM_UP_SHARE } from '../shop/sale-stack.ts';
+import { defaultLimits } from '../verdict/default-limits.ts';
+import { type Checked, withEffect } from '../verdict/sale-verdict.ts';
 
-export class SaleTrial implements Trial {
-  readonly #resources = new AsyncDisposableStack();
-  readonly #context: SubjectContext;
-  readonly #settings: Settings;
-  readonly #seed: number;
-  readonly #venue: Venue;
-  readonly #eventIds: readonly string[];
-  readonly #stack: Stack;
-  readonly #shop: SaleShop;
-  readonly #api: BookingApi;
-  readonly #faults: FaultInjector;
-  readonly #workers: WorkerCounters;
-  readonly #observer: ShopObserver;
-  /** Follows a few orders through the API, to see what their buyers see. */
-  readonly #samples: OrderWatcher;
-  readonly #decisions: DecisionSource;
-  readonly #load: SaleLoad;
-  readonly #openingOrders = new Journal();
-  #hasRehearsed = false;
-  #measured: readonly [LoadResult, FaultRecord | null] | null = null;
+/** Two bisections bring a search within 12 % of the limit. */
+const BISECTIONS = 2;
+/** How long an interrupted test waits for the confirmations of its last orders. */
+const STOP_SETTLE_MS = 1000;
 
-  /** Takes the shop and the generator over, and disposes of them. */
-  constructor(context: SubjectContext, settings: Settings, seed: number, shop: SaleShop, generator: SaleGenerator) {
-    const { stack, venues } = this.#resources.use(shop);
-    this.#eventIds = eventIdsOf(venues.measurement);
-    this.#context = context;
-    this.#settings = settings;
-    this.#seed = seed;
-    this.#venue = venues.measurement;
-    this.#stack = stack;
-    this.#shop = shop;
-    this.#faults = this.#resources.use(new FaultInjector(stack, settings));
-    this.#workers = new WorkerCounters(stack);
-    const { bookingApiUrl, databaseUrl, brokers } = stack.endpoints;
-    this.#api = this.#resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
-    this.#samples = this.#resources.use(new OrderWatcher(this.#api));
-    const access = { databaseUrl, brokers };
-    this.#observer = this.#resources.use(new ShopObserver(bookingApiUrl, access, settings.crowd === 'on'));
-    this.#decisions = storedDecisions(databaseUrl, this.#eventIds, this.#observer.databaseClock);
-    this.#load = this.#resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, generator));
+export interface TrialOptions {
+  readonly context: SubjectContext;
+  readonly settings: Settings;
+  readonly seed: number;
+  /** The trial disposes of it. */
+  readonly generator: SaleGenerator;
+}
+
+/** What is known about a sale after its check. */
+export interface Aftermath extends Checked, Pick<Measurement, 'details' | 'isInterrupted' | 'checkError'> {
+  readonly decisions: Decisions;
+  readonly observedUntil: number;
+  readonly captureMs?: ReadonlyMap<string, number>;
+}
+
+/** What a second shows of the orders. `total` counts the decided ones so far, if that is known. */
+export type Progress = Pick<SeriesPoint, 'backlog' | 'verdict'> & { readonly total: number | undefined };
+
+export abstract class SaleTrial implements Trial {
+  protected readonly resources = new AsyncDisposableStack();
+  protected readonly context: SubjectContext;
+  protected readonly plan: LoadPlan;
+  protected readonly settings: Settings;
+  protected readonly seed: number;
+  protected readonly generator: SaleGenerator;
+  protected abstract readonly observer: SaleObserver;
+  /** Gets the orders that the generator reports. */
+  protected abstract readonly watcher: OrderWatcher;
+  protected abstract readonly decisions: DecisionSource;
+  /** Only if the test has started the seller. */
+  protected faults: FaultInjector | undefined;
+  /** Only of a shop. `startsAt` is for a rehearsal whose sale has not opened yet. */
+  protected sale: ControlledSale & { readonly startsAt?: number | undefined } = { bookingApiUrl: '', eventIds: [] };
+  /** What a running demo simulates. */
+  protected simulated: Simulated | undefined;
+  readonly #stopSignal: AbortSignal;
+  readonly #standstills = this.resources.use(new Standstills());
+  readonly #seconds: SeriesPoint[] = [];
+  /** The steps of a search, in their order. */
+  readonly #tried: { readonly rate: number; readonly load: LoadResult; readonly measured: LoadMeasurement }[] = [];
+  #onSecond: (event: GeneratorEvent & { type: 'second' }) => void = () => undefined;
+  #seats = 0;
+  #foundPace: FoundPace | undefined;
+  #steps: readonly LimitStep[] | undefined;
+  #measured: readonly [LoadResult, FaultRecord | null | undefined] | null = null;
+
+  constructor({ context, settings, seed, generator }: TrialOptions) {
+    this.context = context;
+    this.plan = context.plan.load ?? { thresholds: [], settleMs: Infinity };
+    this.settings = settings;
+    this.seed = seed;
+    this.generator = generator;
+    this.#stopSignal = context.stopSignal ?? context.signal;
+    generator.onEvent = (event) => {
+      if (event.type === 'progress') context.onProgress(event.message);
+      else if (event.type === 'orders') this.onOrders(event.orders);
+      else this.#onSecond(event);
+    };
   }
+
+  /** Waits for the orders, and audits them. */
+  protected abstract check(load: LoadResult, signal: AbortSignal): Promise<Aftermath>;
+
+  /** Returns what only the subclass knows about the seller. */
+  protected abstract describe(aftermath: Aftermath): Promise<Partial<Measurement>> | Partial<Measurement>;
 
   pids(): ReadonlyMap<string, number> {
-    const running = [...this.#stack.processes].filter(([, { isRunning }]) => isRunning);
-    return new Map(running.map(([name, { pid }]) => [name, pid])).set('generator', this.#load.generator.pid);
-  }
-
-  offer(rate: number, seconds: number): Promise<CapacityStep> {
-    return this.#rehearse(Math.ceil(rate * WARM_UP_SHARE), seconds);
+    return new Map(this.faults?.pids()).set('generator', this.generator.pid);
   }
 
   async measure(rate: number, listener: MeasurementListener): Promise<void> {
+    const { plan, settings, faults, context } = this;
+    const pace = settings.pace || null;
+    // A temporary shop has started with its pace.
+    const setsPace = plan.findsPace || (pace !== null && plan.target !== undefined);
+    await using control = setsPace ? await PaceControl.open(this.sale, pace, context.onProgress) : null;
+    await this.#waitForStart();
+    await this.observer.start();
+    context.onProgress('selling', 'selling');
+    using _stop = addAbortListener(this.#stopSignal, () => void this.generator.call('stop').catch(() => undefined));
     let reported = Promise.resolve();
-    // Starts with the opening order.
-    let confirmed = 1;
-    let wasCounted = true;
-    // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
-    if (this.#hasRehearsed && this.#settings['work-per-seat'] > 0) await waitUntilIdle(this.#stack.endpoints);
-    const work = { workPerSeatMs: this.#settings['work-per-seat'] };
-    if (this.#settings.mode === 'sync') await setSwitches(this.#stack.endpoints, work);
-    else this.#stack.simulate(work);
-    this.#faults.onMessage = (message) => {
-      this.#load.noteFault(message);
-      listener.onFault(message);
-    };
-    const middle = Promise.withResolvers<void>();
-    const half = buyersBeforeFault(this.#settings, this.#venue.seatIds.length);
-    this.#load.generator.onEvent = (event) => {
-      if (event.type === 'progress') return this.#context.onProgress(event.message);
-      if (event.type === 'orders') return event.orders.forEach((order) => this.#samples.add(order));
-      if ((event.point.fans?.bought ?? 0) >= (half ?? 0)) middle.resolve();
+    let decided = 0;
+    this.#onSecond = ({ point }) => {
+      const admission = this.observer.admissionOf?.(this.sale.eventIds);
+      faults?.onBought(point.fans?.bought ?? 0);
       // Waits for the previous second, so that a slow response does not change their order.
-      const counting = this.#observer.count(CONFIRMED_ORDERS, this.#eventIds);
-      const { lag } = this.#observer;
-      reported = Promise.all([counting, reported]).then(([count]) => {
-        if (count === null && wasCounted) this.#context.onProgress(NOT_COUNTED);
-        wasCounted = count !== null;
-        listener.onSecond({ ...event.point, delivered: (count ?? confirmed) - confirmed, lag, isr: null });
-        confirmed = count ?? confirmed;
+      reported = Promise.all([this.progress(point.second), reported]).then(([{ total = decided, ...progress }]) => {
+        const second = {
+          ...point,
+          ...progress,
+          admission,
+          delivered: total - decided,
+          lag: this.observer.lag,
+          isr: null,
+        };
+        decided = total;
+        this.#seconds.push(second);
+        listener.onSecond(second);
       });
     };
-    const { stopSignal } = this.#context;
-    const saleStartsAt = await this.#postponeSale();
-    const cue = half === undefined ? undefined : abortable(middle.promise, stopSignal);
-    const selling = this.#load.measure(rate, saleStartsAt, this.#stack.endpoints.operatorSecret);
-    const injecting = this.#faults.run(this.#seed, () => this.#workers.readWorkers(), selling, cue);
-    this.#measured = await Promise.all([
-      selling.finally(middle.resolve),
-      abortable(injecting, stopSignal).catch((error: unknown) => {
-        if (stopSignal?.aborted) return null;
-        throw error;
-      }),
-    ]);
+    if (faults) faults.onMessage = (message) => listener.onFault(message);
+    const selling =
+      control && plan.findsPace
+        ? this.#findPace(control, rate)
+        : plan.findsLimit
+          ? this.#findLimit(rate)
+          : this.#offer(rate);
+    const injecting = faults && abortable(faults.run(this.seed, selling, this.#seats), this.#stopSignal);
+    const unlessStopped = (error: unknown): null => {
+      if (this.#stopSignal.aborted) return null;
+      throw error;
+    };
+    this.#measured = await Promise.all([selling, injecting?.catch(unlessStopped)]);
     await reported;
   }
 
+  /** If the user interrupts the test before the check has ended, or if the check fails, returns only what has been measured. */
   async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
     if (this.#measured === null) throw new Error('The sale has not been measured');
     const [load, record] = this.#measured;
-    const fault = record && { ...record, spans: this.#faults.spansSince(load.beganAt) };
-    const processes = { pids: this.pids(), peakCores };
-    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, fault, processes, signal);
-    const { definition, openingSeatId, seatIds } = this.#venue;
-    // The opening order takes a seat of an event file. A generated hall has an extra one.
-    const hall = hallOf(definition ? [openingSeatId, ...seatIds] : seatIds);
-    const measurement = await this.#load.checkUnlessStopped(load, processes, audit);
-    return { shop: this.#shopSettings(false), hall, ...(fault && { fault }), ...measurement };
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#resources.disposeAsync();
-  }
-
-  #rehearse(rate: number, seconds: number): Promise<CapacityStep> {
-    this.#hasRehearsed = true;
-    return this.#load.rehearse(rate, seconds);
-  }
-
-  /** Closes the sale again after the opening order, so that fans can come early. Returns when it opens. */
-  async #postponeSale(): Promise<number | undefined> {
-    if (this.#settings.profile !== 'fans' || this.#load.earlyMs === 0) return undefined;
-    const queuesMs = this.#context.plan.load?.findsPace ? OPEN_QUEUE_MS * this.#eventIds.length : 0;
-    const firstFanAt = Math.max(Date.now() + CATALOGUE_MS + queuesMs, this.#context.plan.load?.startAt ?? 0);
-    const opening = new Date(firstFanAt + this.#load.earlyMs);
-    await query(this.#stack.endpoints.databaseUrl, POSTPONE_SALE, [this.#eventIds, opening]);
-    await systemSleep(CATALOGUE_MS, this.#context.signal);
-    return opening.getTime();
-  }
-
-  #shopSettings(hasLost: boolean): ShopSettings {
-    const { acks, partitions, mode } = this.#settings;
-    return { acks: [acks], acksOfLost: hasLost && mode === 'async' ? [acks] : [], partitions };
-  }
-
-  /** Waits as long as the workers make progress. After a timeout, the audit reports what is unfinished. */
-  async #waitUntilIdle(signal: AbortSignal): Promise<boolean> {
-    const age = () => query(this.#stack.endpoints.databaseUrl, AGE_PENDING_ORDERS, [this.#eventIds]).catch(() => null);
-    using _ageing = this.#settings.fault === 'none' ? null : setInterval(() => void age(), AGE_INTERVAL_MS);
-    for (;;) {
-      const decided = await this.#decisions.count();
-      if (await waitUntilIdle(this.#stack.endpoints)) return true;
-      if (signal.aborted || (await this.#decisions.count()) === decided) return false;
-    }
-  }
-
-  /** A shop seems idle until its workers have noticed that the log has lost records, so this may wait again. */
-  async #collectFacts(
-    { failures }: LoadResult,
-    journal: readonly JournalEntry[],
-    wasIdle: boolean,
-    signal: AbortSignal,
-  ): Promise<AuditFacts> {
-    const { endpoints } = this.#stack;
-    const collect = () => collectWhenIdle(endpoints, journal, wasIdle ? undefined : 0);
-    const collecting = hasUndecidedPayments(failures)
-      ? withoutLateOrders(endpoints.brokers, collect, signal)
-      : collect();
-    return (await collecting).facts;
-  }
-
-  async #audit(
-    load: LoadResult,
-    fault: FaultRecord | null,
-    processes: Processes,
-    signal: AbortSignal,
-  ): Promise<Measurement> {
-    const { endpoints } = this.#stack;
-    this.#context.onProgress('waiting until all work is done, then auditing', 'checking');
-    const isIdle = await this.#waitUntilIdle(signal);
-    const observed = { decisions: await this.#decisions.read(load.orders), observedUntil: steadyNow(), processes };
-    await settle(this.#samples, this.#samples.orders, PROMPT_MS, signal);
-    const seen = [...this.#samples.seen.values()];
-    await this.#workers.readWorkers();
-    const mails = load.fans && (await mailFigures(endpoints.databaseUrl, load.orders, signal));
-    const journal = await this.#load.generator.call('journal');
-    const facts = await this.#collectFacts(load, [...this.#openingOrders.entries, ...journal, ...seen], isIdle, signal);
-    const reconciled =
-      this.#settings.guards === 'all' && isIdle ? await afterReconciliation(facts, endpoints.redisUrl, signal) : facts;
-    const { verdict, violations, unfinished, lostOrderIds, acceptedAfterLeaving } = saleVerdict(
-      reconciled,
-      this.#settings,
-    );
-    const captureMs = await captureTimes(endpoints.databaseUrl, load.orders);
-    const measurement = this.#load.summarize(load, { ...observed, lostOrderIds, captureMs });
-    const { storedOrders, recordsByPartition, figures } = saleFigures(facts, this.#venue);
+    const signal = this.#stopSignal;
+    const pids = this.pids();
+    const checking = signal.aborted ? Promise.reject(signal.reason as Error) : this.check(load, signal);
+    const aftermath = await abortable(checking, signal).catch((error: unknown) => this.#unchecked(load, error));
+    const {
+      decisions: _decisions,
+      observedUntil: _until,
+      captureMs: _captures,
+      lostOrderIds: _lost,
+      ...checked
+    } = aftermath;
+    const measurement = this.#summarize(load, aftermath, pids);
+    const fault = record && { ...record, spans: this.faults?.spansSince(load.beganAt) ?? [] };
+    const lost = checked.verdict.lost?.found ?? 0;
     return {
       ...measurement,
-      check: 'full',
-      counts: { ...load.counts, delivered: storedOrders },
-      figures: {
-        ...figures,
-        ...measurement.figures,
-        ...mails,
-        redeliveredEvents: this.#workers.redeliveredEvents,
-        acceptedAfterLeaving: acceptedAfterLeaving ?? 0,
-      },
-      verdict,
-      unfinished,
-      shop: this.#shopSettings(Boolean(verdict.lost?.found)),
-      violations: [
-        ...violations,
-        ...this.#faults.problems,
-        ...checkProfile(load, this.#settings, this.#venue.seatIds.length - figures.seatsSold),
-      ],
-      // A shared shop has more partitions than the sale uses.
-      recordsByPartition: recordsByPartition.slice(
-        0,
-        this.#shop.sharing === 'none' ? undefined : this.#settings.partitions,
-      ),
-      ...(fault === null ? {} : { fault: withEffect(fault, this.#settings, verdict.lost?.found ?? 0) }),
+      ...checked,
+      figures: { ...measurement.figures, ...checked.figures },
+      violations: [...checked.violations, ...(this.faults?.problems ?? [])],
+      peakCores: Object.fromEntries(peakCores),
+      ...(fault && { fault: checked.check ? withEffect(fault, this.settings, lost) : fault }),
+      ...(await this.describe(aftermath)),
     };
   }
 
-  async open(): Promise<void> {
-    const { venues, sharing } = this.#shop;
-    const settings = this.#settings;
-    const { bookingApiUrl, databaseUrl, brokers } = this.#stack.endpoints;
-    if (sharing === 'none') await checkPartitions(brokers, settings.partitions);
-    if (settings.guards === 'none') await query(databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
-    await Promise.all(
-      Object.values(venues).map(({ event: { eventId }, openingSeatId: seatId }) =>
-        placeOpeningOrder({ bookingApiUrl, eventId, seatId }, this.#openingOrders),
-      ),
-    );
-    for (const eventId of this.#eventIds.slice(1))
-      await until(`${eventId} is on sale`, async () => (await this.#api.seats(eventId)).status === 200, {
-        signal: this.#context.signal,
-      });
-    // Creating sessions would take much of the time of a cell in a shared shop, so buyers reuse them after a second.
-    const ofOneSecond = Math.max(plannedBuyers(settings, 1), FIRST_WARM_UP.rate);
-    const buyers = sharing === 'none' ? plannedBuyers(settings, settings.seconds) : ofOneSecond;
-    const sessions = profiles[settings.profile].queues ? CROWD_SESSIONS : Math.min(MAX_SESSIONS, Math.ceil(buyers));
-    await this.#load.prepare({ bookingApiUrl, venues, sessions, seed: this.#seed });
-    if (settings['warm-up'] > 0 || sharing === 'first') this.#context.onProgress('warming up');
-    if (sharing === 'first') await this.#rehearse(FIRST_WARM_UP.rate, FIRST_WARM_UP.seconds);
-    await this.#shop.applySettings();
-    this.#faults.supervise();
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.generator[Symbol.asyncDispose]();
+    await this.resources.disposeAsync();
   }
-}
 
-function checkProfile({ crowd, counts }: LoadResult, settings: Settings, unsoldSeats: number): readonly string[] {
-  const allowsOne = settings.profile === 'hot-seat' && settings.guards !== 'none' && settings.fault === 'none';
-  const { soldOutBuyers = 0 } = crowd ?? {};
-  return [
-    allowsOne && counts.acked > 1 && `${counts.acked} orders were accepted for one seat.`,
-    soldOutBuyers > 0 && unsoldSeats > 0 && `Buyers saw "sold out", but ${unsoldSeats} seats are not sold.`,
-  ].filter((problem) => problem !== false);
-}
+  protected onOrders(orders: readonly AcceptedOrder[]): void {
+    for (const order of orders) this.watcher.add(order);
+  }
 
-/** External brokers may already have the topic, with another number of partitions than the settings. */
-async function checkPartitions(brokers: string, expected: number): Promise<void> {
-  await using client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
-  const [topic] = await client.admin().describeTopics([reservationEvents.name]);
-  const found = topic?.partitions.length ?? 0;
-  if (found === expected) return;
-  throw new CommandError(
-    `${reservationEvents.name} has ${found} partitions on these brokers, not ${expected}. Use --partitions ${found}, or delete the topic.`,
-  );
+  protected progress(_second: number): Promise<Progress> | Progress {
+    return { total: this.watcher.count(), backlog: this.watcher.backlog };
+  }
+
+  /** `demand` is for a hall that more buyers than those of this job share. */
+  protected prepare(
+    job: Omit<GeneratorJob, 'settings' | 'curve' | 'shard'>,
+    demand?: { sales: number; freeSeats: number },
+  ): Promise<void> {
+    const { settings, context } = this;
+    const { curve, shard, settleMs: patienceMs } = this.plan;
+    this.#seats = job.venues.measurement.seatIds.length;
+    const buyers = curve === undefined ? Number(settings.rate) * settings.seconds : curveSchedule(curve).count;
+    const warning = sellOutWarning(settings, buyers * (demand?.sales ?? 1), demand?.freeSeats ?? this.#seats);
+    if (warning) context.onProgress(warning);
+    const queue = this.observer.shortAcceptQueue;
+    if (queue)
+      context.onProgress(`! This machine lets only ${queue.size} new connections wait. ${acceptQueueRemedy(queue)}`);
+    // Creating sessions would warm the shop up.
+    const sessions = settings.crowd === 'on' ? 0 : job.sessions;
+    const whole = { ...job, sessions, settings, curve, shard, patienceMs, clockOrigin: CLOCK_ORIGIN };
+    return this.generator.call('prepare', whole);
+  }
+
+  /** Offers a `share` of the rate. */
+  protected async warmUp(rate: number, seconds: number, share = WARM_UP_SHARE): Promise<CapacityStep> {
+    const offeredPerSecond = Math.ceil(rate * share);
+    const load = await this.generator.call('offer', 'warm-up', offeredPerSecond, seconds);
+    const ackedPerSecond = (1000 * load.counts.acked) / Math.max(seconds * 1000, load.endedAt - load.beganAt);
+    return { offeredPerSecond, ackedPerSecond, p99Ms: load.fromSchedule.p99, held: true };
+  }
+
+  /** How long before the opening of the sale the first fan arrives. */
+  protected get earlyMs(): number {
+    return 1000 * this.settings.seconds * parseMix(this.settings.mix).early;
+  }
+
+  async #waitForStart(): Promise<void> {
+    const firstFanAt = Math.max(Date.now(), (this.sale.startsAt ?? 0) - this.earlyMs);
+    const waitMs = (this.plan.startAt ?? firstFanAt) - Date.now();
+    if (waitMs < -MAX_LATE_START_MS)
+      throw new Error(`It was ready ${Math.round(-waitMs / 1000)} s after --start-at. Choose a later time.`);
+    if (waitMs <= 0) return;
+    this.context.onProgress(`waiting ${Math.ceil(waitMs / 1000)} s for the start`);
+    await systemSleep(waitMs, this.context.signal);
+  }
+
+  #offer(rate: number): Promise<LoadResult> {
+    return this.generator.call('offer', 'measurement', rate, this.settings.seconds, this.sale.startsAt);
+  }
+
+  async #unchecked(load: LoadResult, error: unknown): Promise<Aftermath> {
+    const end = this.#stopSignal.aborted ? ({ isInterrupted: true } as const) : { checkError: errorMessage(error) };
+    const deadline = AbortSignal.timeout(STOP_SETTLE_MS);
+    await settle(this.decisions, load.counts.acked, STOP_SETTLE_MS, deadline).catch(() => undefined);
+    // A fault may have stopped the database.
+    const decisions = await Promise.resolve(this.decisions.read(load.orders)).catch(() => new Map());
+    return { decisions, observedUntil: steadyNow(), verdict: {}, violations: [], ...end };
+  }
+
+  /** The stages, the members and the timeline of a search are those of its lowest step that did not hold. */
+  #summarize(load: LoadResult, aftermath: Aftermath, pids: ReadonlyMap<string, number>): LoadMeasurement {
+    const { settings, plan } = this;
+    const steps = this.#steps;
+    const { held, broken } = limitOf({ steps });
+    const stepAt = (step?: LimitStep) => this.#tried.findLast(({ rate }) => rate === step?.offeredPerSecond);
+    const ofAll = measureLoad(load, aftermath);
+    const shown = stepAt(broken ?? held) ?? { load, measured: ofAll };
+    const { beganAt, sellingMs, endedAt, orders } = shown.load;
+    const lastDecisionBy = Math.max(endedAt, beganAt + 1000 * shown.measured.confirmations.length);
+    const signs = this.observer.signs(beganAt, beganAt + sellingMs);
+    const { figures, ...tables } = measureSale({
+      ...signs,
+      ...aftermath,
+      events: [...(this.faults?.events ?? []), ...(signs.events ?? [])],
+      beganAt,
+      sellingMs,
+      observedUntil: steps ? lastDecisionBy : aftermath.observedUntil,
+      orders: orders.filter(({ orderId }) => !aftermath.lostOrderIds?.has(orderId)),
+      acks: this.observer.acks?.at(-1) ?? settings.acks,
+      pids,
+      isWithoutLog: settings.mode === 'sync',
+    });
+    return {
+      ...ofAll,
+      ...tables,
+      defaultLimits: defaultLimits(settings, plan, this.simulated),
+      figures: {
+        ...ofAll.figures,
+        ...stepAt(held ?? broken)?.measured.figures,
+        // The counts of a search are those of all its steps.
+        ...load.figures,
+        sellingMs: load.sellingMs,
+        confirmed: ofAll.figures['confirmed'] ?? 0,
+        ...figures,
+        standstillMs: this.#standstills.msBetween(beganAt, lastDecisionBy),
+        ...(this.#foundPace && { foundPace: this.#foundPace.pace ?? 0 }),
+        ...(plan.startAt !== undefined && { lateStartMs: Math.max(0, load.beganAt - plan.startAt) }),
+      },
+      rehearsal: load.fans && {
+        ...load.fans.rehearsal,
+        foundPace: this.#foundPace,
+        time: fanTimeOf(this.#seconds, load.fans.stepsMs),
+      },
+      ...(steps && { steps, confirmations: this.#timelineOfSteps() }),
+    };
+  }
+
+  async #findPace(control: PaceControl, rate: number): Promise<LoadResult> {
+    const { plan, onProgress } = this.context;
+    const report = this.#onSecond;
+    const search = new PaceSearch(this.settings.think);
+    this.#onSecond = (event) => {
+      report(event);
+      if (event.activity === undefined || search.isOver || this.#stopSignal.aborted) return;
+      const { offered: arrivals, acked: orders, failures = {} } = event.point;
+      const previous = search.pace;
+      const failedRequests = sum(Object.values(failures));
+      search.observe({ ...event.activity, arrivals, orders, failedRequests, queue: control.queue });
+      if (search.pace !== previous) onProgress(`setting the pace to ${search.pace} per second`);
+      if (!search.isOver) return control.update(search.pace);
+      onProgress('the search has ended, so the waiting fans go home');
+      this.generator.call('dismiss').catch(() => undefined);
+    };
+    const load = await this.#offer(rate);
+    if (this.#stopSignal.aborted && !search.isOver) return load;
+    this.#foundPace = { ...search.result, larger: largerSale(plan, this.settings, search.result) };
+    return load;
+  }
+
+  /** Leaves out the time between the steps, like the series. */
+  #timelineOfSteps(): LoadMeasurement['confirmations'] {
+    return this.#tried.flatMap(({ load: { firstSecond, lastSecond }, measured }) =>
+      measured.confirmations
+        .map((point) => ({ ...point, second: firstSecond + point.second - 1 }))
+        .filter(({ second }) => second <= lastSecond),
+    );
+  }
+
+  /** Stops before the seats run out, because a shop that is sold out is fast. */
+  async #findLimit(firstRate: number): Promise<LoadResult> {
+    const { seconds, profile, mix } = this.settings;
+    const signal = this.#stopSignal;
+    const tried = this.#tried;
+    const required = limitsOf(this.plan, { defaultLimits: defaultLimits(this.settings, this.plan, this.simulated) });
+    const needsSeats = profiles[profile].seats !== 1;
+    let buyersLeft = Math.min(MAX_BUYERS, needsSeats ? this.#seats / (1 + parseMix(mix).pairs) : Infinity);
+    let accepted = 0;
+    const offer = async (rate: number): Promise<LimitStep | null> => {
+      if (tried.length > 0 && (signal.aborted || rate * seconds > buyersLeft)) return null;
+      this.context.onProgress(`trying ${rate} buyers per second`);
+      const load = await this.#offer(rate);
+      buyersLeft -= load.counts.offered;
+      accepted += load.orders.length;
+      // The next step must not inherit a backlog.
+      await settle(this.decisions, accepted, this.plan.settleMs, signal).catch(() => undefined);
+      const measured = measureLoad(load, {
+        decisions: await this.decisions.read(load.orders),
+        observedUntil: steadyNow(),
+      });
+      tried.push({ rate, load, measured });
+      if (signal.aborted) return null;
+      const limits = judgeThresholds(required, measured);
+      const missed = limits.filter(({ held }) => !held);
+      const { p50, p95, p99, max } = measured.latencyMs.fromSchedule ?? load.fromSchedule;
+      const { confirmedPerSecond, maxBacklog } = measured.figures;
+      const ackedPerSecond = (1000 * load.counts.acked) / load.sellingMs;
+      const speeds = { ackedPerSecond, confirmedPerSecond, maxBacklog, p50Ms: p50, p95Ms: p95, p99Ms: p99, maxMs: max };
+      return { offeredPerSecond: rate, ...speeds, held: missed.length === 0, limits, missed };
+    };
+    this.#steps = (await findCapacity(offer, firstRate, BISECTIONS)).steps;
+    return tried.map(({ load }) => load).reduce(addLoads);
+  }
 }

@@ -1,263 +1,255 @@
 /** One sale of a user's own service, through its driver. The study starts that service, or names its address. */
-import { randomInt } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { until } from '@seatlog/local-stack';
-import { abortable, errorMessage, systemRandom } from '@seatlog/runtime';
+import { errorMessage, systemRandom, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
-import type { Settings } from '../../../engine/plan/settings.ts';
-import type { CapacityStep, FaultRecord, Measurement } from '../../../engine/run-folder/attempt.ts';
-import {
-  type MeasurementListener,
-  SetUpError,
-  type SubjectContext,
-  type Trial,
-} from '../../../engine/runner/subject.ts';
+import type { CapacityStep, Measurement } from '../../../engine/run-folder/attempt.ts';
+import { type MeasurementListener, SetUpError } from '../../../engine/runner/subject.ts';
+import { STATUS_TIMEOUT_MS } from '../buyers/driver-calls.ts';
 import type { LoadResult } from '../buyers/generator.ts';
-import { type SaleGenerator, startGenerator } from '../buyers/start-generator.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
+import { checkPartitions, groupsOf } from '../observers/order-log.ts';
+import type { ReadStatus, SeenOrder } from '../observers/order-status.ts';
+import { OrderWatcher } from '../observers/order-watcher.ts';
 import { ServiceObserver } from '../observers/service-observer.ts';
-import { createVenues, WARM_UP_SHARE } from '../shop/sale-stack.ts';
-import { type ServiceStack, startLimitMs, startStep } from '../shop/service-stack.ts';
-import { auditDriven } from '../verdict/driver-audit.ts';
-import { expectedLoss, withEffect } from '../verdict/sale-verdict.ts';
-import { type Processes, SaleLoad } from './sale-load.ts';
+import { type Decisions, decisionsOf } from '../outcomes/confirmations.ts';
+import { createVenues } from '../shop/sale-stack.ts';
+import type { ServiceStack } from '../shop/service-stack.ts';
+import { StartSteps } from '../shop/start-steps.ts';
+import { outsideVerdict, readOrders } from '../verdict/outside-check.ts';
+import { expectedLoss } from '../verdict/sale-verdict.ts';
+import { type Aftermath, SaleTrial, type TrialOptions } from './sale-trial.ts';
 
 /** With stores that outlive a test, its seats begin at a random number, so that earlier tests have not sold them. */
 const MAX_FIRST_SEAT = 500_000;
-/** After this time, the trial order shows whether the workers need a group at all, and what it is called. */
-const GROUP_PATIENCE_MS = 15_000;
+const POLL_MS = 100;
 /** A group that has unread records may be waiting for the session of a killed member to end. */
 const REBALANCE_MS = 60_000;
-/** A driver that blocks its event loop cannot report its own timeout. */
-const BLOCKED_MS = 30_000;
+const MAX_BLOCKED_SECONDS = 10;
 
-export class ServiceTrial implements Trial {
-  readonly #resources = new AsyncDisposableStack();
-  readonly #context: SubjectContext;
-  readonly #plan: LoadPlan;
-  readonly #settings: Settings;
-  readonly #seed: number;
+export class ServiceTrial extends SaleTrial {
+  protected readonly observer: ServiceObserver;
+  protected watcher: OrderWatcher;
+  protected readonly decisions: DecisionSource = {
+    count: () => this.watcher.count(),
+    read: () => this.#decisionsOf(this.watcher.orders),
+  };
   /** Null with a target. */
   readonly #stack: ServiceStack | null;
-  readonly #faults: FaultInjector | null;
-  readonly #observer: ServiceObserver;
-  readonly #generator: SaleGenerator = startGenerator();
-  readonly #decisions: DecisionSource = {
-    count: async () => (await this.#generator.call('progress')).decided,
-    read: () => this.#generator.call('decisions'),
-  };
-  readonly #load: SaleLoad;
-  #measured: readonly [LoadResult, FaultRecord | null] | null = null;
+  readonly #steps: StartSteps;
+  /** Rejects if the driver blocks its process, or returns what it must not. */
+  readonly #mistake = Promise.withResolvers<never>();
 
   /** Takes the stack over, and disposes of it. */
-  constructor(context: SubjectContext, settings: Settings, seed: number, stack: ServiceStack | null) {
-    const resources = this.#resources;
-    this.#context = context;
-    this.#plan = context.plan.load as LoadPlan;
-    this.#settings = settings;
-    this.#seed = seed;
+  constructor(options: TrialOptions, stack: ServiceStack | null, steps = new StartSteps(options.context)) {
+    super(options);
+    const { resources, plan } = this;
     this.#stack = resources.use(stack);
-    this.#faults = stack && resources.use(new FaultInjector(stack, settings, this.#plan.topic ?? null));
-    this.#observer = resources.use(
-      new ServiceObserver(stack?.endpoints.brokers ?? context.external.brokers, this.#plan),
-    );
-    this.#load = resources.use(new SaleLoad(context, settings, this.#decisions, this.#observer, this.#generator));
-  }
-
-  pids(): ReadonlyMap<string, number> {
-    const running = [...(this.#stack?.processes ?? [])].filter(([, { isRunning }]) => isRunning);
-    return new Map(running.map(([name, { pid }]) => [name, pid])).set('generator', this.#generator.pid);
+    this.#steps = steps;
+    this.#mistake.promise.catch(() => undefined);
+    if (stack) this.faults = resources.use(new FaultInjector(stack, this.settings, plan.topic ?? null));
+    this.observer = resources.use(new ServiceObserver(stack?.endpoints.brokers ?? this.context.external.brokers, plan));
+    this.watcher = resources.use(new OrderWatcher(this.#readStatus, 'unordered'));
   }
 
   async open(): Promise<void> {
     await this.#explaining(this.#start(), true);
-    this.#faults?.supervise();
+    this.faults?.supervise();
   }
 
   offer(rate: number, seconds: number): Promise<CapacityStep> {
-    return this.#explaining(this.#load.rehearse(Math.ceil(rate * WARM_UP_SHARE), seconds), true);
+    return this.#explaining(this.warmUp(rate, seconds), true);
   }
 
-  async measure(rate: number, listener: MeasurementListener): Promise<void> {
-    const { signal, stopSignal, onProgress } = this.#context;
+  override async measure(rate: number, listener: MeasurementListener): Promise<void> {
     // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
-    await this.#settle(this.#plan.settleMs, signal);
-    await this.#generator.call('forgetWarmUp');
-    if (this.#faults)
-      this.#faults.onMessage = (message) => {
-        this.#load.noteFault(message);
-        listener.onFault(message);
-      };
-    this.#generator.onEvent = (event) => {
-      if (event.type === 'progress') onProgress(event.message);
-      if (event.type === 'second')
-        listener.onSecond({ delivered: 0, ...event.point, lag: this.#observer.lag, isr: null });
-    };
+    await this.#settle(this.context.signal);
+    this.watcher[Symbol.dispose]();
+    this.watcher = this.resources.use(new OrderWatcher(this.#readStatus, 'unordered'));
     // During a fault, a process may exit and be restarted, as in a deployment.
-    const selling = this.#explaining(this.#load.measure(rate), this.#settings.fault === 'none');
-    const injecting = Promise.resolve(this.#faults?.run(this.#seed, () => Promise.resolve(), selling) ?? null);
-    this.#measured = await Promise.all([
-      selling,
-      abortable(injecting, stopSignal).catch((error: unknown) => {
-        if (stopSignal?.aborted) return null;
-        throw error;
-      }),
-    ]);
+    await this.#explaining(super.measure(rate, listener), this.settings.fault === 'none');
   }
 
-  async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
-    if (this.#measured === null) throw new Error('The sale has not been measured');
-    const [load, record] = this.#measured;
-    const processes = { pids: this.pids(), peakCores };
-    const audit = (signal: AbortSignal): Promise<Measurement> => this.#audit(load, processes, signal);
-    const measurement = await this.#load.checkUnlessStopped(load, processes, audit);
-    const lost = measurement.verdict.lost?.found ?? 0;
-    const partitions = await this.#observer.partitions();
-    const acks = this.#stack ? [this.#settings.acks] : [];
-    const fault = record && { ...record, spans: this.#faults?.spansSince(load.beganAt) ?? [] };
+  /** An order that stays pending is lost, unless the log has records that the group has yet to read. */
+  protected async check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
+    const { settleMs } = this.plan;
+    this.context.onProgress(`checking ${load.orders.length} orders`, 'checking');
+    let unread: number | null = null;
+    for (let decided = -1, quietSince = 0; !(await this.#settle(signal)); decided = this.watcher.count()) {
+      if (this.watcher.count() > decided) quietSince = performance.now() - settleMs;
+      unread = await this.observer.unreadRecords();
+      if (!unread || performance.now() - quietSince >= REBALANCE_MS) break;
+    }
+    this.watcher[Symbol.dispose]();
+    const reading = readOrders(this.watcher.orders, this.#readStatus, {
+      waitMs: 0,
+      silenceMs: STATUS_TIMEOUT_MS,
+      signal,
+    });
+    const orders = await Promise.race([reading, this.#mistake.promise]);
+    const quiet = `no order had been decided for ${settleMs / 1000} s`;
+    const isWaiting = unread && orders.some(({ status }) => status === 'PENDING');
+    const checked = outsideVerdict(orders, isWaiting ? [`The group had not committed ${unread} of the records.`] : [], {
+      lostWhen: unread ? undefined : `${quiet}${unread === 0 ? ', and the group had committed every record' : ''}`,
+      expectedLoss: expectedLoss(this.settings) === 'none' ? 'none' : 'possible',
+    });
+    return { ...checked, decisions: await this.#decisionsOf(orders), observedUntil: steadyNow() };
+  }
+
+  protected async describe({ verdict }: Aftermath): Promise<Partial<Measurement>> {
+    const partitions = await this.observer.partitions();
+    const acks = this.#stack ? [this.settings.acks] : [];
     return {
-      ...measurement,
-      shop: { acks, acksOfLost: lost > 0 ? acks : [], partitions: partitions.length || null },
+      shop: { acks, acksOfLost: verdict.lost?.found ? acks : [], partitions: partitions.length || null },
       // A driver does not say where an order spends its time, or which member handles it.
       stages: [],
       members: { workers: [], partitions, brokers: [], apis: [] },
-      ...(fault && { fault: measurement.check ? withEffect(fault, this.#settings, lost) : fault }),
+      recordsByPartition: partitions.map(({ records }) => records),
     };
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#resources.disposeAsync();
+  readonly #readStatus: ReadStatus = async ({ orderId, seatIds }) => {
+    const status = await this.generator.call('status', orderId).catch(this.#mistake.reject);
+    if (typeof status !== 'string') return status ?? { problem: 'the driver has failed' };
+    return { status, seats: seatIds.map((seatId) => ({ seatId, status })) };
+  };
+
+  /** A service without a filter accepts every competitor, and turns the losers away later. */
+  async #decisionsOf(orders: readonly SeenOrder[]): Promise<Decisions> {
+    const taken = await Promise.race([this.generator.call('uncertainSeats'), this.#mistake.promise]);
+    for (const { status, seatIds } of orders) if (status !== 'REJECTED') taken.add(Number(seatIds[0]));
+    return decisionsOf(orders, ({ seatIds }) => taken.has(Number(seatIds[0])));
+  }
+
+  #settle(signal: AbortSignal): Promise<boolean> {
+    const settling = settle(this.watcher, this.watcher.orders.length, Math.max(POLL_MS, this.plan.settleMs), signal);
+    return this.#explaining(settling, false);
   }
 
   /** Turns a failure into the end of the study, because each further test would meet the same mistake. */
   async #explaining<Result>(work: Promise<Result>, endsAtCrash: boolean): Promise<Result> {
     try {
-      return await Promise.race([work, ...(this.#stack && endsAtCrash ? [this.#stack.crash] : [])]);
+      return await Promise.race([
+        work,
+        this.#mistake.promise,
+        ...(this.#stack && endsAtCrash ? [this.#stack.crash] : []),
+      ]);
     } catch (error) {
-      if (error instanceof SetUpError || this.#context.signal.aborted) throw error;
+      if (error instanceof SetUpError || this.context.signal.aborted) throw error;
       throw new SetUpError([errorMessage(error), ...(this.#stack?.logs() ?? [])].join('\n'));
     }
   }
 
   async #start(): Promise<void> {
-    const context = this.#context;
-    const { driver, target = this.#stack?.url ?? '' } = this.#plan;
-    const { seats } = this.#settings;
+    const { context, settings, seed } = this;
+    const { driver, group, target = this.#stack?.url ?? '' } = this.plan;
     const isFresh = this.#stack !== null && Object.keys(context.external).length === 0;
-    const trialSeat = isFresh || seats > 0 ? 1 : randomInt(1, MAX_FIRST_SEAT);
+    const trialSeat = isFresh || settings.seats > 0 ? 1 : randomInt(1, MAX_FIRST_SEAT);
     let lastSeat = trialSeat;
     const numbered = ({ seatIds }: { readonly seatIds: readonly string[] }) => ({
       event: { eventId: '' },
-      seatIds: seatIds.map(() => `:${++lastSeat}`),
+      seatIds: seatIds.map(() => String(++lastSeat)),
     });
-    const halls = createVenues('sale', this.#settings, this.#plan);
+    const halls = createVenues('sale', settings, this.plan);
     const venues = { measurement: numbered(halls.measurement), 'warm-up': numbered(halls['warm-up']) };
     const buyerPrefix = `load-${systemRandom.uint32().toString(36)}`;
-    const job = { bookingApiUrl: target, driver, venues, sessions: 0, seed: this.#seed, buyerPrefix };
-    await startStep(context, 'the driver to load', this.#load.prepare(job));
-    await this.#stack?.start();
-    // A consumer that begins at the latest offset would miss an order from before it has joined.
-    await this.#waitForWorkers(GROUP_PATIENCE_MS);
+    await this.#watchGenerator();
+    const job = { bookingApiUrl: target, driver, venues, sessions: 0, seed, buyerPrefix, reportsOrders: true };
+    await this.#steps.wait('the driver to load', this.prepare(job), [], this.#steps.answerMs);
+    await this.#stack?.start(this.#steps);
+    // A consumer that begins at the latest offset would miss an order from before it has joined. The workers may need no
+    // group, or have one of another name, which the trial order then shows.
+    const anyGroupAt = performance.now() + (group === undefined ? 0 : this.#steps.answerMs / 2);
+    const joining = this.#waitForWorkers((id) => id === group || performance.now() >= anyGroupAt);
+    await (group === undefined ? joining.catch(() => undefined) : joining);
     context.onProgress('placing a trial order');
-    const limitMs = startLimitMs(context);
-    const trial = this.#generator.call('tryOrder', `${buyerPrefix}-trial`, trialSeat, limitMs);
-    await startStep(context, 'the trial order', trial, limitMs + BLOCKED_MS);
+    await this.#tryOrder(`${buyerPrefix}-trial`, trialSeat);
     await this.#checkNames();
     // A rebalance must not fall into the measurement.
-    if (this.#plan.group !== undefined) await this.#waitForWorkers(Infinity);
+    if (group !== undefined) await this.#waitForWorkers((id) => id === group);
   }
 
-  /** Gives up after `patienceMs`, unless the study names a group and the workers have not formed any yet. */
-  async #waitForWorkers(patienceMs: number): Promise<void> {
-    const { group, service } = this.#plan;
-    const { workers } = this.#settings;
-    if (service?.commands['worker'] === undefined) return;
-    const beganAt = performance.now();
-    const haveJoined = async (): Promise<boolean> => {
-      const ready = (await this.#observer.groups()).filter(
-        ({ state, members }) => state === 'Stable' && members.length >= workers,
-      );
-      const isLate = performance.now() - beganAt > patienceMs;
-      return group === undefined
-        ? isLate || ready.length > 0
-        : ready.some(({ groupId }) => isLate || groupId === group);
+  /** A driver that blocks its process cannot report its own timeout. Counting, unlike a timer, forgives a pause of the test. */
+  async #watchGenerator(): Promise<void> {
+    let unanswered = 0;
+    const ping = () => this.generator.call('ping').then(() => (unanswered = 0));
+    await ping();
+    const problem = `The driver has blocked its process for ${MAX_BLOCKED_SECONDS} s. Look for an endless loop or a synchronous call.`;
+    const watch = (): void => {
+      if (++unanswered > MAX_BLOCKED_SECONDS) this.#mistake.reject(new Error(problem));
+      ping().catch(this.#mistake.reject);
     };
-    const abortReason = (): string | null => (this.#resources.disposed ? 'the test has ended' : null);
-    const joined = until('the workers have joined', haveJoined, { intervalMs: 200, timeoutMs: Infinity, abortReason });
-    await startStep(
-      this.#context,
-      `each worker to join ${group === undefined ? 'a group' : `the group ${group}`}`,
-      joined,
-    );
+    this.resources.use(setInterval(watch, 1000));
+  }
+
+  async #waitForWorkers(isTheirs: (groupId: string) => boolean): Promise<void> {
+    const { group } = this.plan;
+    const { client } = this.observer;
+    const workers = this.#stack?.running('worker') ?? [];
+    if (client === undefined || workers.length === 0) return;
+    using waiting = new DisposableStack();
+    const haveJoined = async () => (await groupsOf(client, (members) => members >= workers.length)).some(isTheirs);
+    const abortReason = (): string | null => (waiting.disposed ? 'the wait has ended' : null);
+    const joined = until('the workers have joined', haveJoined, {
+      intervalMs: POLL_MS,
+      timeoutMs: Infinity,
+      abortReason,
+    });
+    const what = `each worker to join ${group === undefined ? 'a group' : `the group ${group}`}`;
+    await this.#steps.wait(what, joined, workers, group === undefined ? this.#steps.answerMs : undefined);
+  }
+
+  /** Buys one seat, and then asks for it again as another buyer. */
+  async #tryOrder(buyer: string, seat: number): Promise<void> {
+    const place = async (name: string, what: string): Promise<string | null> => {
+      const id = await this.generator.call('order', { buyer: name, seat, key: randomUUID() }, this.#steps.answerMs);
+      if (id === null || typeof id === 'string') return id;
+      throw new Error(`${what} failed, because ${id.problem}.`);
+    };
+    const id = await place(buyer, 'The trial order');
+    if (id === null)
+      throw new Error(`The driver's order() returned null for the trial order. Seat ${seat} must be free.`);
+    let problem = 'status() did not return';
+    const confirm = async (): Promise<void> => {
+      for (; ; await systemSleep(POLL_MS, this.context.signal)) {
+        const status = await this.generator.call('status', id);
+        if (status === 'CONFIRMED') return;
+        if (status === 'REJECTED') throw new Error(`The trial order ${id} was rejected. Seat ${seat} must be free.`);
+        problem =
+          status === 'PENDING'
+            ? 'it is pending. Check that a worker reads the topic from its earliest offset'
+            : status.problem;
+      }
+    };
+    const workers = this.#stack?.running('worker') ?? [];
+    const quietMs = this.#steps.answerMs + this.settings['work-per-seat'];
+    await this.#steps.wait(() => `the trial order ${id}, but ${problem}`, confirm(), workers, quietMs);
+    await place(`${buyer}-rival`, 'A second order for the sold seat, for which order() must return null or an id,');
   }
 
   /** A report must not describe a topic that the service does not use, or values that it has ignored. */
   async #checkNames(): Promise<void> {
-    const { topic, group } = this.#plan;
-    const { partitions, brokers } = this.#settings;
-    const mustExist = (what: string, name: string, names: readonly string[]): void => {
-      if (!names.includes(name))
-        throw new SetUpError(
-          `The trial order is confirmed, but there is no ${what} ${name}. Correct "${what}" in the study. The brokers have: ${names.slice(0, 10).join(', ') || 'none'}.`,
-        );
-    };
-    if (topic === undefined) return;
-    mustExist('topic', topic, await this.#observer.topicNames());
-    if (group !== undefined)
-      mustExist(
-        'group',
-        group,
-        (await this.#observer.groups()).map(({ groupId }) => groupId),
+    const { topic, group } = this.plan;
+    const { client } = this.observer;
+    if (topic === undefined || client === undefined) return;
+    const refuse = (what: string, problem: string, names: readonly string[]): SetUpError =>
+      new SetUpError(
+        `The trial order is confirmed, but ${problem}. Correct "${what}" in the study. The brokers have: ${names.slice(0, 10).join(', ') || 'none'}.`,
       );
+    const topics = (await client.admin().listTopics()).map(({ name }) => name).filter((name) => !name.startsWith('__'));
+    const groups = (await client.admin().listGroups()).map(({ groupId }) => groupId);
+    if (!topics.includes(topic)) throw refuse('topic', `there is no topic ${topic}`, topics);
+    if ((await this.observer.endOffsets())?.every((end) => end === 0))
+      throw refuse('topic', `${topic} has no record`, topics);
+    if (group !== undefined && !groups.includes(group)) throw refuse('group', `there is no group ${group}`, groups);
     if (this.#stack === null) return;
-    const replicas = await this.#observer.replicas();
+    const { partitions, brokers } = this.settings;
     const remedy = this.#stack.cluster ? 'Create it with the variable PARTITIONS' : 'Delete the topic';
-    if (replicas.length !== partitions)
+    const replicas = await checkPartitions(client, topic, partitions, remedy);
+    if (this.#stack.cluster && replicas !== brokers)
       throw new SetUpError(
-        `${topic} has ${replicas.length} partitions, not ${partitions}. ${remedy}, or use --partitions ${replicas.length}.`,
+        `${topic} has a replication factor of ${replicas}, not ${brokers}. Create it with -1, the default of the brokers.`,
       );
-    if (this.#stack.cluster && replicas[0] !== brokers)
-      throw new SetUpError(
-        `${topic} has a replication factor of ${replicas[0]}, not ${brokers}. Create it with -1, the default of the brokers.`,
-      );
-  }
-
-  /** Resolves when all orders are decided, or none has been for `quietMs`. Returns whether they all are. */
-  async #settle(quietMs: number, signal: AbortSignal): Promise<boolean> {
-    const { accepted } = await this.#generator.call('progress');
-    await settle(this.#decisions, accepted, quietMs, signal);
-    return (await this.#decisions.count()) >= accepted;
-  }
-
-  async #audit(load: LoadResult, processes: Processes, signal: AbortSignal): Promise<Measurement> {
-    this.#context.onProgress(`checking ${load.orders.length} orders`, 'checking');
-    let quietMs = this.#plan.settleMs;
-    let unreadRecords: number | null = null;
-    for (let quietSince = performance.now(), decided = -1; !(await this.#settle(this.#plan.settleMs, signal));) {
-      const before = decided;
-      [decided, unreadRecords] = await Promise.all([this.#decisions.count(), this.#observer.unreadRecords()]);
-      if (decided > before) quietSince = performance.now() - this.#plan.settleMs;
-      quietMs = 1000 * Math.floor((performance.now() - quietSince) / 1000);
-      if (!unreadRecords || quietMs >= REBALANCE_MS) break;
-    }
-    const orders = await this.#generator.call('lastStatuses');
-    const { lostOrderIds, ...checked } = auditDriven({
-      orders,
-      quietMs,
-      unreadRecords,
-      expectedLoss: expectedLoss(this.#settings),
-    });
-    const decisions = await this.#decisions.read(load.orders);
-    const measurement = this.#load.summarize(load, { decisions, observedUntil: steadyNow(), processes, lostOrderIds });
-    const confirmed = orders.filter(({ last }) => last === 'CONFIRMED');
-    const lateRejections = orders.filter(({ last }) => last === 'REJECTED').length;
-    return {
-      ...measurement,
-      ...checked,
-      counts: { ...measurement.counts, delivered: decisions.size },
-      figures: { ...measurement.figures, seatsSold: new Set(confirmed.map(({ seat }) => seat)).size, lateRejections },
-      violations: [...checked.violations, ...(this.#faults?.problems ?? [])],
-    };
   }
 }

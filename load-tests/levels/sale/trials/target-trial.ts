@@ -3,39 +3,27 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { Journal, type JournalEntry } from '@seatlog/audit';
-import type { LiveVerdict } from '@seatlog/contracts';
 import { systemRandom } from '@seatlog/runtime';
 import { BookingApi, type SiteOptions } from '@seatlog/shop-client';
 import type { Simulated } from '@seatlog/view-contracts';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
-import type { Settings } from '../../../engine/plan/settings.ts';
-import type { Hall, Measurement, ShopSettings } from '../../../engine/run-folder/attempt.ts';
+import type { Hall, Measurement } from '../../../engine/run-folder/attempt.ts';
 import { jsonLines } from '../../../engine/run-folder/run-folder.ts';
-import type { MeasurementListener, SubjectContext, Trial } from '../../../engine/runner/subject.ts';
-import { measureSale } from '../measures/measure-sale.ts';
-import type { Decisions } from '../outcomes/confirmations.ts';
-import { hasUndecidedPayments } from '../outcomes/failures.ts';
-import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
-import type { AcceptedOrder, LoadResult } from '../buyers/generator.ts';
-import { captureTimes } from '../observers/capture-times.ts';
-import { mailFigures } from '../observers/mail-times.ts';
-import { OrderWatcher } from '../observers/order-watcher.ts';
-import {
-  CHECK_CONNECTIONS,
-  checkSeatMaps,
-  countLateOrders,
-  decisionsOf,
-  outsideVerdict,
-  readOrders,
-} from '../verdict/outside-check.ts';
+import type { AcceptedOrder } from '../buyers/buyers.ts';
+import type { LoadResult } from '../buyers/generator.ts';
 import { profiles } from '../buyers/profiles.ts';
-import { type Processes, SaleLoad } from './sale-load.ts';
+import { measureSale } from '../measures/measure-sale.ts';
 import { settle } from '../observers/decision-source.ts';
+import { statusInShop } from '../observers/order-status.ts';
+import { OrderWatcher } from '../observers/order-watcher.ts';
 import { type ObserverAccess, ShopObserver } from '../observers/shop-observer.ts';
-import { storedDecisions } from '../observers/stored-decisions.ts';
+import { storedDecisions, timesAfterTicket } from '../observers/stored-times.ts';
+import { decisionsOf } from '../outcomes/confirmations.ts';
 import { openTestEvents } from '../shop/target-event.ts';
 import { hallOf } from '../venue.ts';
+import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
+import { CHECK_CONNECTIONS, checkSeatMaps, outsideVerdict, readOrders } from '../verdict/outside-check.ts';
+import { type Aftermath, type Progress, SaleTrial, type TrialOptions } from './sale-trial.ts';
 
 export const ORDERS_FILE = 'orders.jsonl';
 export const JOURNAL_FILE = 'journal.jsonl';
@@ -55,179 +43,46 @@ export interface ShopAccess extends ObserverAccess, Omit<SiteOptions, 'url'> {
   readonly pids?: (() => Readonly<Record<string, number>>) | undefined;
 }
 
-interface Round {
-  readonly seed: number;
-  /** From 1. */
-  readonly repeat: number;
-}
-
-export class TargetTrial implements Trial {
-  readonly #context: SubjectContext;
-  readonly #plan: LoadPlan;
-  readonly #target: string;
-  readonly #eventIds: readonly string[];
-  readonly #settings: Settings;
+export class TargetTrial extends SaleTrial {
+  protected readonly observer: ShopObserver;
+  protected readonly watcher: OrderWatcher;
+  protected readonly decisions: OrderWatcher;
   readonly #access: ShopAccess;
+  readonly #repeat: number;
   readonly #api: BookingApi;
-  readonly #watcher: OrderWatcher;
-  readonly #observer: ShopObserver;
-  readonly #load: SaleLoad;
-  readonly #round: Round;
-  /** Whether the times of the decisions come from the database. */
-  readonly #readsDecisions: boolean;
-  readonly #orders: AcceptedOrder[] = [];
-  #saleStartsAt: number | undefined;
+  /** Only if the times of the decisions come from the database. */
+  readonly #databaseUrl: string | undefined;
   #hall: Hall | undefined;
-  #result: LoadResult | null = null;
 
-  constructor(context: SubjectContext, settings: Settings, round: Round, access: ShopAccess) {
-    const { load } = context.plan;
-    if (load?.target === undefined) throw new Error('The plan has no target');
-    this.#context = context;
-    this.#plan = load;
-    this.#target = load.target;
-    this.#eventIds = load.event?.split(',') ?? [];
-    this.#settings = settings;
+  /** `repeat` counts from 1. */
+  constructor(options: TrialOptions, repeat: number, access: ShopAccess) {
+    super(options);
+    const { target = '', event } = this.plan;
+    this.sale = { bookingApiUrl: target, eventIds: event?.split(',') ?? [], operatorSecret: access.operatorSecret };
+    this.simulated = access.simulated?.();
     this.#access = access;
-    this.#api = new BookingApi(load.target, CHECK_CONNECTIONS);
-    this.#round = round;
+    this.#repeat = repeat;
+    this.#api = this.resources.adopt(new BookingApi(target, CHECK_CONNECTIONS), (one) => one.destroy());
     // A crowd saturates the shop, so each request of the test itself costs it a part of an order.
-    const isCrowd = settings.crowd === 'on';
-    this.#readsDecisions = isCrowd && access.databaseUrl !== undefined;
-    this.#watcher = new OrderWatcher(this.#api, this.#readsDecisions && !access.measuresSeconds ? 'rough' : 'exact');
-    this.#observer = new ShopObserver(load.target, access, isCrowd);
-    this.#load = new SaleLoad(context, settings, this.#watcher, this.#observer);
+    const isCrowd = this.settings.crowd === 'on';
+    this.#databaseUrl = isCrowd ? access.databaseUrl : undefined;
+    const mode = this.#databaseUrl !== undefined && !access.measuresSeconds ? 'rough' : 'exact';
+    this.decisions = this.watcher = this.resources.use(new OrderWatcher(statusInShop(this.#api), mode));
+    this.observer = this.resources.use(new ShopObserver(target, access, isCrowd));
   }
 
-  pids(): ReadonlyMap<string, number> {
-    return new Map(Object.entries({ ...this.#access.pids?.(), generator: this.#load.generator.pid }));
-  }
-
-  async measure(rate: number, listener: MeasurementListener): Promise<void> {
-    const watcher = this.#watcher;
-    let decided = 0;
-    this.#load.generator.onEvent = (event) => {
-      if (event.type === 'progress') this.#context.onProgress(event.message);
-      else if (event.type === 'orders') {
-        this.#orders.push(...event.orders);
-        for (const order of event.orders) watcher.add(order);
-        this.#appendOrders(event.orders);
-      } else {
-        const delivered = watcher.decisions.size - decided;
-        decided += delivered;
-        const verdict = this.#access.measuresSeconds ? this.#measureLatest(event.point.second) : undefined;
-        const { backlog } = watcher;
-        const { lag } = this.#observer;
-        listener.onSecond({ ...event.point, delivered, backlog, lag, isr: null, verdict });
-      }
-    };
-    this.#load.simulated = this.#access.simulated?.();
-    this.#result = await this.#load.measure(rate, this.#saleStartsAt);
-  }
-
-  async evaluate(_: unknown, peakCores: ReadonlyMap<string, number>): Promise<Measurement> {
-    const result = this.#result;
-    if (result === null) throw new Error('The sale has not been measured');
-    const { acks, partitions } = this.#observer;
-    const shop = { acks, partitions, acksOfLost: [], simulated: this.#access.simulated?.() };
-    const processes = { pids: this.pids(), peakCores };
-    const check = (signal: AbortSignal): Promise<Measurement> => this.#check(result, shop, processes, signal);
-    const measurement = await this.#load.checkUnlessStopped(result, processes, check);
-    if (measurement.isInterrupted) await this.#writeFiles(this.#orders);
-    // These files may be why the check has failed, and a second failure must not lose the figures.
-    if (measurement.checkError !== undefined) await this.#writeFiles(this.#orders).catch(() => undefined);
-    return { shop, hall: this.#hall, ...measurement };
-  }
-
-  async #check(
-    result: LoadResult,
-    shop: ShopSettings,
-    processes: Processes,
-    signal: AbortSignal,
-  ): Promise<Measurement> {
-    const { onProgress } = this.#context;
-    const { settleMs } = this.#plan;
-    const { stores } = this.#access;
-    const watcher = this.#watcher;
-    onProgress(`checking ${this.#orders.length} orders`, 'checking');
-    // A search has waited after each step.
-    if (!this.#plan.findsLimit) await settle(watcher, watcher.orders, settleMs, signal);
-    watcher[Symbol.dispose]();
-    const options = { api: this.#api, settleMs, signal };
-    const stored = await this.#storedDecisions();
-    const watched = this.#orders.map((order) => ({
-      ...order,
-      decidedAt: (stored?.get(order.orderId) ?? watcher.decisions.get(order.orderId))?.at,
-    }));
-    const orders = await readOrders(watched, { ...options, waitMs: watcher.backlog > 0 ? 0 : settleMs });
-    const observedUntil = steadyNow();
-    const journal = await this.#writeFiles(orders);
-    const seatMapViolations = await checkSeatMaps(orders, options);
-    const outside = outsideVerdict(orders, seatMapViolations);
-    const mails = result.fans && (await mailFigures(this.#access.databaseUrl, orders, signal));
-    if (stores !== undefined) onProgress('auditing the stores');
-    const expectsLateOrders = hasUndecidedPayments(result.failures);
-    const sale = { journal, settings: this.#settings, settleMs, signal, expectsLateOrders };
-    const {
-      lostOrderIds,
-      acceptedAfterLeaving: inStores,
-      ...checked
-    } = stores === undefined ? outside : await withFullAudit(outside, stores, sale);
-    const acceptedAfterLeaving =
-      inStores ??
-      (result.counts.undecided === 0 ? 0 : await countLateOrders(this.#eventIds, orders, journal, this.#api));
-    const observed = { decisions: decisionsOf(orders), observedUntil, processes };
-    const captureMs = await captureTimes(this.#access.databaseUrl, orders);
-    const load = this.#load.summarize(result, { ...observed, lostOrderIds, captureMs });
-    const count = (...statuses: string[]): number => orders.filter(({ status }) => statuses.includes(status)).length;
-    const seatsSold = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size;
-    const acksOfLost = this.#observer.acksOf(orders.filter(({ orderId }) => lostOrderIds?.has(orderId)));
-    return {
-      ...load,
-      ...checked,
-      shop: { ...shop, acksOfLost },
-      counts: { ...load.counts, delivered: count('CONFIRMED', 'REJECTED', 'CANCELLED') },
-      figures: { ...load.figures, ...mails, seatsSold, acceptedAfterLeaving, lateRejections: count('REJECTED') },
-      details: {
-        beganAt: result.beganAt,
-        seatMapViolations,
-        ...(this.#plan.shard && { failedBuyers: result.failedBuyers }),
-        signs: this.#observer.signs(result.beganAt, result.endedAt),
-      },
-    };
-  }
-
-  async #storedDecisions(): Promise<Decisions | undefined> {
-    if (!this.#readsDecisions) return undefined;
-    const source = storedDecisions(this.#access.databaseUrl ?? '', this.#eventIds, this.#observer.databaseClock);
-    return Promise.resolve(source.read(this.#orders)).catch(() => undefined);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#watcher[Symbol.dispose]();
-    await Promise.all([this.#load[Symbol.asyncDispose](), this.#observer[Symbol.asyncDispose](), this.#api.destroy()]);
-  }
-
-  /** Includes the earlier orders that still waited in the latest seconds. */
-  #measureLatest(second: number): LiveVerdict | undefined {
-    const seconds = Math.min(second, LIVE_SECONDS);
-    const now = steadyNow();
-    const period = { beganAt: now - 1000 * seconds, sellingMs: 1000 * seconds, observedUntil: now };
-    const { decisions } = this.#watcher;
-    const orders = this.#orders.filter(({ orderId }) => (decisions.get(orderId)?.at ?? now) > period.beganAt);
-    if (seconds < MIN_LIVE_SECONDS || orders.length === 0) return undefined;
-    const signs = this.#observer.signs(period.beganAt, now);
-    return { stages: measureSale({ ...signs, ...period, orders, decisions }).stages };
+  override pids(): ReadonlyMap<string, number> {
+    return new Map([...Object.entries(this.#access.pids?.() ?? {}), ...super.pids()]);
   }
 
   async open(): Promise<void> {
-    const { seed, repeat } = this.#round;
-    const [eventId = ''] = this.#eventIds;
-    const { shard = { index: 1, count: 1 }, findsLimit } = this.#plan;
-    const { profile, seats, rate, seconds } = this.#settings;
-    const { free, taken, saleStartsAt } = await openTestEvents(this.#api, this.#target, this.#eventIds);
-    if (profile === 'fans') this.#saleStartsAt = saleStartsAt;
-    if ((this.#saleStartsAt ?? 0) > (this.#plan.startAt ?? Date.now()) + MAX_MINUTES_UNTIL_SALE * 60_000)
+    const { bookingApiUrl, eventIds, operatorSecret } = this.sale;
+    const [eventId = ''] = eventIds;
+    const { shard = { index: 1, count: 1 }, findsLimit, startAt = Date.now() } = this.plan;
+    const { profile, seats, rate, seconds } = this.settings;
+    const { free, taken, saleStartsAt } = await openTestEvents(this.#api, bookingApiUrl, eventIds);
+    if (profile === 'fans') this.sale = { ...this.sale, startsAt: saleStartsAt };
+    if ((this.sale.startsAt ?? 0) > startAt + MAX_MINUTES_UNTIL_SALE * 60_000)
       throw new Error(
         `The sale of ${eventId} opens in more than ${MAX_MINUTES_UNTIL_SALE} minutes. Give it an earlier saleStartsAt.`,
       );
@@ -240,22 +95,23 @@ export class TargetTrial implements Trial {
     const buyers = findsLimit ? Infinity : Math.ceil((Number(rate) * seconds) / shard.count);
     const venue = { event: { eventId }, seatIds };
     writeFileSync(this.#file(ORDERS_FILE), '', { mode: 0o600 });
-    await this.#load.prepare(
+    await this.prepare(
       {
-        bookingApiUrl: this.#target,
+        bookingApiUrl,
         mapUrl: this.#access.mapUrl,
         venues: { 'warm-up': venue, measurement: venue },
         sessions: queues ? 0 : Math.min(buyers, Math.ceil(free.length / SEATS_PER_SESSION / shard.count)),
-        seed: seed + shard.index - 1,
-        operatorSecret: this.#access.operatorSecret,
+        seed: this.seed + shard.index - 1,
+        operatorSecret,
         buyerPrefix: `load-${systemRandom.uint32().toString(36)}`,
         reportsOrders: true,
       },
-      { sales: this.#context.plan.rounds - repeat + 1, freeSeats: (shops ? free : onSale).length },
+      { sales: this.context.plan.rounds - this.#repeat + 1, freeSeats: (shops ? free : onSale).length },
     );
   }
 
-  #appendOrders(orders: readonly AcceptedOrder[]): void {
+  protected override onOrders(orders: readonly AcceptedOrder[]): void {
+    super.onOrders(orders);
     try {
       appendFileSync(this.#file(ORDERS_FILE), jsonLines(orders), { mode: 0o600 });
     } catch {
@@ -263,10 +119,60 @@ export class TargetTrial implements Trial {
     }
   }
 
+  /** The stages include the earlier orders that still waited in the latest seconds. */
+  protected override progress(second: number): Progress {
+    const progress = super.progress(second) as Progress;
+    const seconds = Math.min(second, LIVE_SECONDS);
+    if (!this.#access.measuresSeconds || seconds < MIN_LIVE_SECONDS) return progress;
+    const now = steadyNow();
+    const period = { beganAt: now - 1000 * seconds, sellingMs: 1000 * seconds, observedUntil: now };
+    const orders = this.watcher.orders.filter(({ decidedAt = now }) => decidedAt > period.beganAt);
+    if (orders.length === 0) return progress;
+    const sale = { ...this.observer.signs(period.beganAt, now), ...period, orders, decisions: decisionsOf(orders) };
+    return { ...progress, verdict: { stages: measureSale(sale).stages } };
+  }
+
+  protected async check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
+    const { watcher, settings, context } = this;
+    const { settleMs, findsLimit, shard } = this.plan;
+    const { stores, databaseUrl } = this.#access;
+    context.onProgress(`checking ${watcher.orders.length} orders`, 'checking');
+    // A search has waited after each step.
+    if (!findsLimit) await settle(watcher, watcher.orders.length, settleMs, signal);
+    watcher[Symbol.dispose]();
+    const waits = { waitMs: watcher.backlog > 0 ? 0 : settleMs, silenceMs: settleMs, signal };
+    const orders = await readOrders(watcher.orders, statusInShop(this.#api), waits);
+    const observedUntil = steadyNow();
+    if (this.#databaseUrl !== undefined) {
+      const source = storedDecisions(this.#databaseUrl, this.sale.eventIds, this.observer.databaseClock);
+      const stored = await Promise.resolve(source.read(orders)).catch(() => undefined);
+      for (const order of orders) order.decidedAt &&= stored?.get(order.orderId)?.at ?? order.decidedAt;
+    }
+    const journal = await this.#writeFiles(orders);
+    const seatMapViolations = await checkSeatMaps(orders, this.#api, settleMs, signal);
+    if (stores !== undefined) context.onProgress('auditing the stores');
+    const outside = outsideVerdict(orders, seatMapViolations);
+    const checked = await withFullAudit(outside, stores, { journal, load, settings, signal }, settleMs);
+    const { captureMs, mails } = await timesAfterTicket(databaseUrl, load, signal);
+    const signs = this.observer.signs(load.beganAt, load.endedAt);
+    const details = shard && { load: { ...load, orders: [] }, seatMapViolations, signs };
+    const figures = { ...checked.figures, ...mails };
+    return { ...checked, figures, decisions: decisionsOf(orders), observedUntil, captureMs, details };
+  }
+
+  protected async describe({ check, lostOrderIds }: Aftermath): Promise<Partial<Measurement>> {
+    const { orders } = this.watcher;
+    // These files may be why the check has failed, and a second failure must not lose the figures.
+    if (check === undefined) await this.#writeFiles(orders).catch(() => undefined);
+    const { acks, partitions } = this.observer;
+    const acksOfLost = this.observer.acksOf(orders.filter(({ orderId }) => lostOrderIds?.has(orderId)));
+    return { shop: { acks, partitions, acksOfLost, simulated: this.#access.simulated?.() }, hall: this.#hall };
+  }
+
   async #writeFiles(orders: readonly AcceptedOrder[]): Promise<readonly JournalEntry[]> {
     writeFileSync(this.#file(ORDERS_FILE), jsonLines(orders));
     // Read first, because only `close` notices that the file cannot be opened.
-    const entries = await this.#load.generator.call('journal');
+    const entries = await this.generator.call('journal');
     const journal = new Journal(this.#file(JOURNAL_FILE));
     for (const entry of entries) journal.write(entry);
     await journal.close();
@@ -275,7 +181,6 @@ export class TargetTrial implements Trial {
 
   /** Later repeats write `orders-2.jsonl` and so on. */
   #file(name: string): string {
-    const { repeat } = this.#round;
-    return join(this.#context.runDirectory, repeat === 1 ? name : name.replace('.', `-${repeat}.`));
+    return join(this.context.runDirectory, this.#repeat === 1 ? name : name.replace('.', `-${this.#repeat}.`));
   }
 }

@@ -1,10 +1,13 @@
 /** Audits a sale in PostgreSQL, Redis and the log. */
 import { type AuditFacts, checkRedis, collectLocks, collectWhenIdle, type JournalEntry } from '@seatlog/audit';
 import { reservationEvents } from '@seatlog/booking';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
 import type { ServiceEndpoints } from '@seatlog/ticketing-stack';
 import { errorMessage, systemSleep } from '@seatlog/runtime';
 import type { Settings } from '../../../engine/plan/settings.ts';
+import { readEndOffsets } from '../../checks/read-to-end.ts';
+import type { LoadResult } from '../buyers/generator.ts';
+import { connectTo } from '../observers/order-log.ts';
+import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import { type Checked, saleVerdict } from './sale-verdict.ts';
 
 /** The booking API reconciles the seat lock with the database every 30 s. */
@@ -21,35 +24,44 @@ export interface Stores {
   readonly quietly?: <Result>(audit: () => Promise<Result>) => Promise<Result>;
 }
 
-/** A reconciliation that overlaps a cancellation can leave the seat sold in Redis. The next one must free it. */
-export async function afterReconciliation(
-  facts: AuditFacts,
-  redisUrl: string,
-  signal: AbortSignal,
+interface AuditedSale {
+  readonly journal: readonly JournalEntry[];
+  readonly load: Pick<LoadResult, 'failures'>;
+  readonly settings: Settings;
+  readonly signal: AbortSignal;
+}
+
+/** Waits up to `waitMs` until the shop is idle. It seems so until its workers have noticed that the log has lost records. */
+export async function collectFacts(
+  endpoints: ServiceEndpoints,
+  { journal, load, settings, signal }: AuditedSale,
+  waitMs: number | undefined,
 ): Promise<AuditFacts> {
+  const collect = () => collectWhenIdle(endpoints, journal, waitMs);
+  const expectsLateOrders = PAYMENT_UNDECIDED in load.failures;
+  const collected = await (expectsLateOrders ? withoutLateOrders(endpoints.brokers, collect, signal) : collect());
+  let { facts } = collected;
+  if (!collected.isIdle || settings.guards !== 'all') return facts;
+  // A reconciliation that overlaps a cancellation can leave the seat sold in Redis. The next one must free it.
   const deadline = performance.now() + RECONCILIATION_TIMEOUT_MS;
-  let current = facts;
-  while (checkRedis(current).length > 0 && performance.now() < deadline) {
+  while (checkRedis(facts).length > 0 && performance.now() < deadline) {
     await systemSleep(LOCK_POLL_INTERVAL_MS, signal);
-    current = { ...facts, locks: await collectLocks(redisUrl, facts.database.seatIds) };
+    facts = { ...facts, locks: await collectLocks(endpoints.redisUrl, facts.database.seatIds) };
   }
-  return current;
+  return facts;
 }
 
 /**
  * The stores are read one after the other, so they disagree about an order that arrives in between. If the shop may still
  * accept orders of buyers who have left, `collect` is therefore repeated until none has arrived while it ran.
  */
-export async function withoutLateOrders<Facts>(
+async function withoutLateOrders<Facts>(
   brokers: string,
   collect: () => Promise<Facts>,
   signal: AbortSignal,
 ): Promise<Facts> {
-  await using client = createClient({ brokers, clientId: 'seatlog-lab', ...securityFromEnvironment() });
-  const [topic] = await client.admin().describeTopics([reservationEvents.name]);
-  const partitions = (topic?.partitions ?? []).map(({ partition }) => ({ topic: reservationEvents.name, partition }));
-  const readEnds = async (): Promise<string> =>
-    (await client.admin().listOffsets(partitions, 'latest')).map(({ offset }) => offset).join();
+  await using client = connectTo(brokers);
+  const readEnds = async (): Promise<string> => (await readEndOffsets(client, reservationEvents.name)).join();
   const deadline = performance.now() + LATE_ORDERS_MS;
   for (;;) {
     const before = await readEnds();
@@ -64,28 +76,17 @@ export async function withoutLateOrders<Facts>(
  */
 export async function withFullAudit(
   outside: Checked,
-  { endpoints, quietly = (audit) => audit() }: Stores,
-  sale: {
-    journal: readonly JournalEntry[];
-    settings: Settings;
-    settleMs: number;
-    signal: AbortSignal;
-    expectsLateOrders: boolean;
-  },
+  stores: Stores | undefined,
+  sale: AuditedSale,
+  settleMs: number,
 ): Promise<Checked> {
-  const { journal, settings, settleMs, signal } = sale;
+  if (stores === undefined) return outside;
+  const { endpoints, quietly = (audit) => audit() } = stores;
   const notConfirmed = outside.unfinished?.notConfirmed ?? 0;
+  // The check from outside has already waited for the orders that are not confirmed.
+  const waitMs = notConfirmed > 0 ? Math.min(settleMs, SHORT_WAIT_MS) : settleMs;
   try {
-    const facts = await quietly(async () => {
-      // The check from outside has already waited for the orders that are not confirmed.
-      const waitMs = notConfirmed > 0 ? Math.min(settleMs, SHORT_WAIT_MS) : settleMs;
-      const collect = () => collectWhenIdle(endpoints, journal, waitMs);
-      const { facts: collected, isIdle } = await (sale.expectsLateOrders
-        ? withoutLateOrders(endpoints.brokers, collect, signal)
-        : collect());
-      return isIdle ? afterReconciliation(collected, endpoints.redisUrl, signal) : collected;
-    });
-    const audited = saleVerdict(facts, settings);
+    const audited = saleVerdict(await quietly(() => collectFacts(endpoints, sale, waitMs)), sale.settings);
     const { lost, oversold } = outside.verdict;
     if (lost !== undefined && lost.examined > notConfirmed && (audited.verdict.lost?.found ?? 0) >= lost.examined)
       throw new Error('they contain none of the orders, so they belong to another shop');
@@ -93,9 +94,10 @@ export async function withFullAudit(
     const seen = oversold && (oversold.found ?? 0) > (audited.verdict.oversold?.found ?? 0) ? { oversold } : {};
     // The sentence about the orders that were not confirmed is the first.
     const violations = [...outside.violations.slice(notConfirmed > 0 ? 1 : 0), ...audited.violations];
-    return { ...audited, verdict: { ...audited.verdict, ...seen }, violations };
+    const figures = { ...outside.figures, ...audited.figures };
+    return { ...audited, verdict: { ...audited.verdict, ...seen }, violations, figures };
   } catch (error) {
-    signal.throwIfAborted();
+    sale.signal.throwIfAborted();
     const problem = `The stores cannot be audited: ${errorMessage(error)}. Use --check outside to leave them out.`;
     return { ...outside, violations: [...outside.violations, problem] };
   }

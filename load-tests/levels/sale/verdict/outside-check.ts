@@ -1,168 +1,146 @@
-/** Checks a sale with nothing but the public API of the shop. */
-import type { JournalEntry } from '@seatlog/audit';
+/** Checks a sale with nothing but the status of its orders, which the public API of a shop or a driver reports. */
 import { eventIdOf } from '@seatlog/booking';
-import type { ReservationStatus } from '@seatlog/contracts';
 import { systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
-import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import { MAX_EXAMPLES, type Outcome } from '../../../engine/verdict.ts';
-import type { Decisions } from '../outcomes/confirmations.ts';
+import { type Expectation, MAX_EXAMPLES, type Outcome } from '../../../engine/verdict.ts';
+import { readInto, type ReadStatus, type SeenOrder } from '../observers/order-status.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
-import type { AcceptedOrder } from '../buyers/generator.ts';
-import { lateOrdersInSeatMap } from '../outcomes/late-orders.ts';
 import type { Checked } from './sale-verdict.ts';
 
 export const CHECK_CONNECTIONS = 32;
 const POLL_INTERVAL_MS = 250;
-const MAX_NAMED_SEATS = 3;
+const MAX_NAMED = 3;
 
-interface WatchedOrder extends AcceptedOrder {
-  /** When the test saw that the order is decided, in milliseconds since the epoch. */
-  readonly decidedAt?: number | undefined;
-}
-
-/** A line of `orders.jsonl` after the check. */
-export interface CheckedOrder extends WatchedOrder {
-  /** The last one that the shop reported; `UNKNOWN` if it reported none. */
-  readonly status: string;
-  /** Why the shop has rejected or cancelled the order. */
-  readonly reason?: string | undefined;
-  readonly soldSeatIds: readonly string[];
-  /** When the shop reported that status, in milliseconds since the epoch. */
-  readonly checkedAt?: number;
-  /** Why the status is `UNKNOWN`. */
-  readonly problem?: string;
-}
-
-export interface CheckOptions {
-  readonly api: BookingApi;
-  readonly settleMs: number;
-  readonly signal: AbortSignal;
-}
-
-const hasEnded = ({ status, isCancelled }: CheckedOrder): boolean =>
+const hasEnded = ({ status, isCancelled }: SeenOrder): boolean =>
   isTerminal(status) && !(isCancelled === true && status === 'CONFIRMED');
+const isUnknown = ({ status }: SeenOrder): boolean => status === 'UNKNOWN';
+const isRevoked = ({ wasConfirmed, status }: SeenOrder): boolean =>
+  wasConfirmed === true && (status === 'PENDING' || status === 'REJECTED');
+const nameOf = ({ orderId, seatIds }: SeenOrder): string => `order ${orderId} for seat ${seatIds.join(' and ')}`;
 
-/** Polls the orders until all have ended, or none has for `waitMs`. Gives up if the shop is silent for `settleMs`. */
+/**
+ * Reads the last status of every order. Polls them until all have ended, or none has for `waitMs`. Waits `silenceMs`
+ * instead for a status that cannot be read.
+ */
 export async function readOrders(
-  accepted: readonly WatchedOrder[],
-  options: CheckOptions & { readonly waitMs: number },
-): Promise<CheckedOrder[]> {
-  const { api, settleMs, waitMs, signal } = options;
-  const orders = accepted.map((order): CheckedOrder => ({ ...order, status: 'UNKNOWN', soldSeatIds: [] }));
-  let endedAt = performance.now();
-  let respondedAt = performance.now();
-  const poll = async (open: Iterable<readonly [number, CheckedOrder]>): Promise<void> => {
-    for (const [index, { problem: _, ...order }] of open) {
-      if (signal.aborted || performance.now() - respondedAt > settleMs) return;
-      const response = await api.status(order.statusUrl);
-      const { status, reason, seats } = response.body as Partial<ReservationStatus>;
-      if (response.status !== 200 || !Array.isArray(seats)) {
-        if (order.status === 'UNKNOWN')
-          orders[index] = { ...order, problem: explain(reasonOf(response) ?? '', response) };
-        continue;
-      }
-      const soldSeatIds = seats.flatMap((seat) => (seat.status === 'CONFIRMED' ? seat.seatId : []));
-      const checkedAt = steadyNow();
-      const decidedAt = status === 'PENDING' ? undefined : (order.decidedAt ?? checkedAt);
-      const state = { status: String(status), reason: reason ?? undefined, soldSeatIds };
-      const checked = (orders[index] = { ...order, ...state, checkedAt, decidedAt });
-      respondedAt = performance.now();
-      if (hasEnded(checked)) endedAt = respondedAt;
+  watched: readonly SeenOrder[],
+  readStatus: ReadStatus,
+  { waitMs, silenceMs, signal }: { readonly waitMs: number; readonly silenceMs: number; readonly signal: AbortSignal },
+): Promise<SeenOrder[]> {
+  // They are copies, so that the late response to an earlier poll changes nothing.
+  const orders = watched.map((order): SeenOrder => ({ ...order, status: 'UNKNOWN', soldSeatIds: [] }));
+  let progressAt = performance.now();
+  const quietMs = (): number => performance.now() - progressAt;
+  const poll = async (open: Iterable<SeenOrder>): Promise<void> => {
+    for (const order of open) {
+      if (signal.aborted || quietMs() > Math.max(waitMs, silenceMs)) return;
+      const wasUnknown = isUnknown(order);
+      if ((await readInto(order, readStatus)) === null) continue;
+      order.decidedAt = order.status === 'PENDING' ? undefined : (order.decidedAt ?? order.checkedAt);
+      if (wasUnknown || hasEnded(order)) progressAt = performance.now();
     }
   };
   for (;;) {
-    const open = [...orders.entries()].filter(([, order]) => !hasEnded(order)).values();
+    const open = orders.filter((order) => !hasEnded(order)).values();
     await Promise.all(Array.from({ length: CHECK_CONNECTIONS }, () => poll(open)));
-    if (orders.every(hasEnded) || performance.now() - endedAt >= waitMs) return orders;
+    if (orders.every(hasEnded) || quietMs() >= (orders.some(isUnknown) ? silenceMs : waitMs)) return orders;
     await systemSleep(POLL_INTERVAL_MS, signal);
   }
 }
 
-export function decisionsOf(orders: readonly CheckedOrder[]): Decisions {
-  return new Map(
-    orders.flatMap(({ orderId, status, decidedAt: at }) =>
-      at === undefined ? [] : [[orderId, { at, isRejected: status === 'REJECTED' }]],
-    ),
-  );
-}
-
-/** Only compares the seats of these orders, because other buyers may have bought any other. */
-export async function checkSeatMaps(orders: readonly CheckedOrder[], options: CheckOptions): Promise<string[]> {
+/** Only compares the seats of these orders, because other buyers may have bought any other. Returns the violations. */
+export async function checkSeatMaps(
+  orders: readonly SeenOrder[],
+  api: BookingApi,
+  settleMs: number,
+  signal: AbortSignal,
+): Promise<string[]> {
   for (const [eventId, seatIds] of Map.groupBy(new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)), eventIdOf)) {
-    const violations = await checkSeatMap(eventId, seatIds, options);
-    if (violations.length > 0) return violations;
+    for (const deadline = performance.now() + settleMs; ; await systemSleep(POLL_INTERVAL_MS, signal)) {
+      const response = await api.seats(eventId);
+      const sold = new Set(seatIdsIn(eventId, (response.body['rows'] ?? []) as readonly ListedRow[], 's'));
+      const missing = seatIds.filter((seatId) => !sold.has(seatId));
+      if (missing.length === 0) break;
+      if (performance.now() <= deadline) continue;
+      if (response.status !== 200)
+        return [`The seat map cannot be read: ${explain(reasonOf(response) ?? '', response)}.`];
+      const examples = missing.slice(0, MAX_NAMED).join(', ');
+      return [`The seat map does not show ${missing.length} of the confirmed seats as sold, such as ${examples}.`];
+    }
   }
   return [];
 }
 
-async function checkSeatMap(eventId: string, seatIds: readonly string[], options: CheckOptions): Promise<string[]> {
-  const { api, settleMs, signal } = options;
-  const deadline = performance.now() + settleMs;
-  for (;;) {
-    const response = await api.seats(eventId);
-    const sold = new Set(seatIdsIn(eventId, (response.body['rows'] ?? []) as readonly ListedRow[], 's'));
-    const missing = seatIds.filter((seatId) => !sold.has(seatId));
-    if (missing.length === 0) return [];
-    if (performance.now() > deadline) {
-      if (response.status !== 200)
-        return [`The seat map cannot be read: ${explain(reasonOf(response) ?? '', response)}.`];
-      const examples = missing.slice(0, MAX_NAMED_SEATS).join(', ');
-      return [`The seat map does not show ${missing.length} of the confirmed seats as sold, such as ${examples}.`];
-    }
-    await systemSleep(POLL_INTERVAL_MS, signal);
-  }
-}
-
-/** Counts the orders whose buyers got no response, but whose seats are sold. */
-export async function countLateOrders(
-  eventIds: readonly string[],
-  orders: readonly CheckedOrder[],
-  journal: readonly JournalEntry[],
-  api: BookingApi,
-): Promise<number> {
-  const sold = await Array.fromAsync(eventIds, async (eventId) =>
-    seatIdsIn(eventId, ((await api.seats(eventId)).body['rows'] ?? []) as readonly ListedRow[], 's'),
-  );
-  const known = new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds));
-  return lateOrdersInSeatMap(journal, new Set(sold.flat()).difference(known));
-}
-
-/** Pure. From outside, a lost order looks like one that waits in the log, until the shop rejects it as incomplete. */
-export function outsideVerdict(orders: readonly CheckedOrder[], seatMapViolations: readonly string[]): Checked {
-  const outcome = (examples: readonly string[]): Outcome => ({
+/**
+ * Pure. From outside, a lost order of a shop looks like one that waits in the log, until the shop rejects it as incomplete.
+ * With `lostWhen`, which says what the test saw, an order that is still pending counts as lost too.
+ */
+export function outsideVerdict(
+  orders: readonly SeenOrder[],
+  otherViolations: readonly string[],
+  {
+    lostWhen,
+    expectedLoss = 'none',
+  }: { readonly lostWhen?: string | undefined; readonly expectedLoss?: Expectation } = {},
+): Checked {
+  const lossOf = (order: SeenOrder): string | false => {
+    if (order.reason === 'INCOMPLETE') return `${nameOf(order)} was accepted, and rejected because the log lost it`;
+    if (isRevoked(order)) return `${nameOf(order)} was confirmed, and ${order.status.toLowerCase()} at the end`;
+    return (
+      lostWhen !== undefined && order.status === 'PENDING' && `${nameOf(order)} was still pending when ${lostWhen}`
+    );
+  };
+  const outcome = (examples: readonly string[], expected: Expectation): Outcome => ({
     found: examples.length,
     examined: orders.length,
-    expected: 'none',
+    expected,
     examples: examples.slice(0, MAX_EXAMPLES),
   });
-  const sales = orders.flatMap(({ orderId, soldSeatIds }) => soldSeatIds.map((seatId) => ({ seatId, orderId })));
-  const oversold = [...Map.groupBy(sales, ({ seatId }) => seatId)]
-    .filter(([, same]) => same.length > 1)
-    .map(([seatId, same]) => `${seatId} is in ${same.length} confirmed orders`);
-  const unknown = orders.filter(({ status }) => status === 'UNKNOWN');
-  const open = orders.filter((order) => !hasEnded(order) && order.status !== 'UNKNOWN');
-  const problem = unknown.find((order) => order.problem !== undefined)?.problem ?? 'the shop did not respond';
-  const lostIds = orders.flatMap(({ orderId, reason }) => (reason === 'INCOMPLETE' ? orderId : []));
-  const lost = outcome(lostIds.map((id) => `Order ${id} was accepted, and rejected because the log lost it`));
+  const sentence = (found: readonly SeenOrder[], what: string, example: typeof lossOf = nameOf): string[] =>
+    found[0]
+      ? [`${found.length} ${found.length === 1 ? 'order' : 'orders'} ${what}. For example: ${example(found[0])}.`]
+      : [];
+  const ofBuyers = orders.filter(({ isOfRepeat }) => !isOfRepeat);
+  const lost = ofBuyers.filter(lossOf);
+  const unknown = orders.filter(isUnknown);
+  const open = orders.filter((order) => !hasEnded(order) && !isUnknown(order) && !lossOf(order));
+  const problem = unknown.find((order) => order.problem !== undefined)?.problem ?? 'there was no response';
+  const losses = outcome(lost.map(lossOf).map(String), expectedLoss);
   return {
     check: 'outside',
-    lostOrderIds: new Set(lostIds),
+    lostOrderIds: new Set(lost.map(({ orderId }) => orderId)),
     unfinished: { waiting: null, notConfirmed: open.length },
+    figures: { lateRejections: orders.filter(({ status }) => status === 'REJECTED').length },
     verdict: {
-      lost: { ...lost, found: open.length + unknown.length > 0 ? null : lost.found },
-      oversold: outcome(oversold),
+      lost: lost.length === 0 && open.length + unknown.length > 0 ? { ...losses, found: null } : losses,
+      oversold: outcome(doubleSales(ofBuyers), 'none'),
     },
     violations: [
       ...(open.length === 0 ? [] : [notConfirmedSentence(open)]),
-      ...(unknown.length === 0 ? [] : [`The status of ${unknown.length} orders cannot be read: ${problem}.`]),
-      ...seatMapViolations,
+      ...sentence(unknown, `had no status at the end, because ${problem}`),
+      ...sentence(orders.filter(isRevoked), 'did not stay confirmed', lossOf),
+      ...sentence(
+        orders.filter(({ isOfRepeat }) => isOfRepeat),
+        'came from repeating a request, whose key already had an order with another id',
+      ),
+      ...otherViolations,
     ],
   };
 }
 
+/** A seat also counts for an order whose confirmation did not last. */
+function doubleSales(orders: readonly SeenOrder[]): string[] {
+  const sales = orders.flatMap((order) =>
+    (isRevoked(order) ? order.seatIds : order.soldSeatIds).map((seatId) => ({ seatId, orderId: order.orderId })),
+  );
+  return [...Map.groupBy(sales, ({ seatId }) => seatId)].flatMap(([seatId, same]) => {
+    const ids = same.slice(0, MAX_NAMED).map(({ orderId }) => orderId);
+    return same.length > 1 ? `seat ${seatId} is in ${same.length} confirmed orders, such as ${ids.join(', ')}` : [];
+  });
+}
+
 /** Names the shortest wait, which is true for all of the orders. */
-function notConfirmedSentence(open: readonly CheckedOrder[]): string {
+function notConfirmedSentence(open: readonly SeenOrder[]): string {
   const waitedMs = open.reduce(
     (min, { acceptedAt, checkedAt = acceptedAt }) => Math.min(min, checkedAt - acceptedAt),
     Infinity,

@@ -13,8 +13,7 @@ import type { Venue } from '../venue.ts';
 /** The result of a check of a sale. */
 export interface Checked extends Pick<Measurement, 'verdict' | 'violations' | 'check' | 'unfinished'> {
   readonly lostOrderIds?: ReadonlySet<string> | undefined;
-  /** Orders that the shop accepted although their buyers got no response. */
-  readonly acceptedAfterLeaving?: number | undefined;
+  readonly figures?: Measurement['figures'];
 }
 
 type Damage = Exclude<VerdictName, 'undecided'>;
@@ -106,7 +105,7 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
   return {
     check: 'full',
     lostOrderIds,
-    acceptedAfterLeaving,
+    figures: { acceptedAfterLeaving },
     unfinished: { waiting: waiting.size, notConfirmed: 0 },
     verdict: {
       lost: outcomeOf('lost'),
@@ -151,24 +150,15 @@ export function saleFigures({ database, log }: AuditFacts, venue: Venue) {
   const rows = database.reservations.filter(isOwn);
   const ended = new Set(rows.filter((row) => !isLive(row)).map(({ reservationId }) => reservationId));
   const events = log.reservationEvents.filter(({ value }) => isOwn(value));
-  const byPartition = Map.groupBy(events, ({ partition }) => partition);
   const bySeat = [...Map.groupBy(events, ({ value }) => value.seatId).values()];
   const messages = log.refundEvents.filter(({ value }) => isOwn(value));
   return {
-    storedOrders: orders.length,
-    recordsByPartition: Array.from(
-      { length: log.firstOffsets.size },
-      (_, index) => byPartition.get(index)?.length ?? 0,
-    ),
-    figures: {
-      seatsSold: new Set(rows.filter(isLive).map(({ seatId }) => seatId)).size,
-      lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
-      seatsInSeveralPartitions: bySeat.filter((own) => new Set(own.map(({ partition }) => partition)).size > 1).length,
-      refundsDue: ended.size,
-      refundMessages: messages.length,
-      repeatedMessages: messages.length - new Set(messages.map(({ value }) => value.refundId)).size,
-      refundsPaid: database.refunds.filter(({ reservationId }) => ended.has(reservationId)).length,
-    },
+    seatsSold: new Set(rows.filter(isLive).map(({ seatId }) => seatId)).size,
+    lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
+    seatsInSeveralPartitions: bySeat.filter((own) => new Set(own.map(({ partition }) => partition)).size > 1).length,
+    refundsDue: ended.size,
+    repeatedMessages: messages.length - new Set(messages.map(({ value }) => value.refundId)).size,
+    refundsPaid: database.refunds.filter(({ reservationId }) => ended.has(reservationId)).length,
   };
 }
 
