@@ -14,7 +14,7 @@ export {
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';
-export { formatNumber, formatPercent, plural, simulatedIn } from './report/labels.ts';
+export { formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
 export { compareRuns, terminalComparison } from './report/compare-runs.ts';
 export { keptFiles, pageWithFigures } from './report/kept-run.ts';
 export { renderComparison, reportFormats, writeReports } from './report/render-report.ts';

@@ -1,5 +1,7 @@
 /** Words and number formats that all reports share. */
-import { parseDuration, parseFault } from '../engine/plan/fault-steps.ts';
+import { type FaultStep, parseDuration, parseFault } from '../engine/plan/fault-steps.ts';
+import { isSettingName } from '../engine/plan/matrix.ts';
+import { settingDefinitions, type SettingValue } from '../engine/plan/settings.ts';
 import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
 import { simulatedText } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
@@ -143,6 +145,12 @@ export function simulatedIn({ plan, attempts }: Pick<Run, 'plan' | 'attempts'>):
 export const simulationNotes = (...runs: readonly Run[]): string[] =>
   runs.flatMap((run) => (simulatedIn(run) === null ? [] : `Simulated in ${run.plan.run}: ${simulatedIn(run)}.`));
 
+/** Returns a value as an option takes it, with its unit. */
+export function settingText(name: string, value: SettingValue = 'default'): string {
+  const unit = isSettingName(name) && name !== 'seconds' ? settingDefinitions[name].unit : undefined;
+  return unit === 'ms' && Number(value) >= 1000 ? `${Number(value) / 1000}s` : `${value}${unit ?? ''}`;
+}
+
 /** Returns the settings that vary, as in `acks=1 partitions=6`. */
 export function cellLabel(
   { dimensions }: Plan,
@@ -151,10 +159,10 @@ export function cellLabel(
   ifNone = 'all attempts',
 ): string {
   const names = dimensions.map(({ name }) => name).filter((name) => !without.includes(name));
-  return names.map((name) => `${name}=${settings[name] ?? 'default'}`).join(' ') || ifNone;
+  return names.map((name) => `${name}=${settingText(name, settings[name])}`).join(' ') || ifNone;
 }
 
-const faultLabels: Readonly<Record<string, string>> = {
+const brokerFaultLabels: Readonly<Record<string, string>> = {
   'kill-leader': 'leader killed',
   'kill-controller': 'active controller killed',
   'kill-two': 'two brokers killed',
@@ -170,6 +178,11 @@ const faultLabels: Readonly<Record<string, string>> = {
   'truncate-leader': 'leader killed and half of its log lost',
   'pause-followers': 'followers paused',
   'add-partitions': 'number of partitions increased',
+  random: 'one chosen at random',
+};
+
+const faultLabels: Readonly<Record<string, string>> = {
+  ...brokerFaultLabels,
   'kill-worker': 'worker killed',
   'kill-api': 'booking API killed',
   'kill-relay': 'outbox relay killed',
@@ -179,18 +192,30 @@ const faultLabels: Readonly<Record<string, string>> = {
   'flush-redis': 'Redis emptied',
   'stall-postgres': 'PostgreSQL stalled',
   'stop-postgres': 'PostgreSQL shut down',
-  random: 'one chosen at random',
 };
 
+/** A fault of the brokers without a time follows the previous one. All others are independent, and may coincide. */
 export function faultLabel(fault: string): string {
-  const steps = parseFault(fault).map(({ name, argument, atMs }) => {
-    const at = atMs === null ? '' : ` at ${atMs / 1000} s`;
-    const [process, length] = argument?.split(':') ?? [];
-    if (name === 'kill' || name === 'pause')
-      return `${process} ${name === 'kill' ? 'killed' : 'paused'}${length ? ` for ${formatValue('Ms', parseDuration(length))}` : ''}${at}`;
-    const times = name.startsWith('kill-') && Number(argument) > 1;
-    const detail = argument === null ? '' : times ? ` ${argument} times` : ` (${argument})`;
-    return `${faultLabels[name] ?? name}${detail}${at}`;
-  });
-  return capitalize(steps.join(', then ') || 'no fault');
+  const sequences: string[][] = [];
+  let ofBrokers: string[] | undefined;
+  for (const step of parseFault(fault)) {
+    const isOfBrokers = step.name in brokerFaultLabels;
+    if (isOfBrokers && step.atMs === null && ofBrokers) ofBrokers.push(stepLabel(step));
+    else sequences.push([stepLabel(step)]);
+    if (isOfBrokers && (step.atMs !== null || !ofBrokers)) ofBrokers = sequences.at(-1);
+  }
+  const texts = sequences.map((labels) => labels.join(', then '));
+  const label = listOf(texts, 'and') || 'no fault';
+  // The name of a process keeps its spelling.
+  return /^(kill|pause):/.test(fault) ? label : capitalize(label);
+}
+
+function stepLabel({ name, argument, atMs }: FaultStep): string {
+  const at = atMs === null ? '' : ` at ${atMs / 1000} s`;
+  const [process, length] = argument?.split(':') ?? [];
+  if (process !== undefined && (name === 'kill' || name === 'pause'))
+    return `${process} ${name === 'kill' ? 'killed' : 'paused'}${length ? ` for ${formatValue('Ms', parseDuration(length))}` : ''}${at}`;
+  const times = name.startsWith('kill-') && Number(argument) > 1;
+  const detail = argument === null ? '' : times ? ` ${argument} times` : ` (${argument})`;
+  return `${faultLabels[name] ?? name}${detail}${at}`;
 }

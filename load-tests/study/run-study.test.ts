@@ -4,6 +4,7 @@ import { folderOfTest } from '@seatlog/local-stack/testing';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Settings } from '../engine/plan/settings.ts';
 import { emptyMeasurement, type Measurement } from '../engine/run-folder/attempt.ts';
+import type { LabEvent } from '../engine/run-folder/events.ts';
 import { findRun, RunFolder } from '../engine/run-folder/run-folder.ts';
 import { activeRun } from '../engine/runner/machine-lock.ts';
 import type { Trial } from '../engine/runner/subject.ts';
@@ -47,8 +48,10 @@ async function run(text: string, msOf: (settings: Settings) => number, signal = 
     [Symbol.asyncDispose]: async () => undefined,
   });
   const level = { ...ticketingLevel(), createSubject: () => ({ prepare }) };
-  const code = await runLab(folder, { signal, onEvent: () => undefined, level });
-  return { code, folder: findRun('sale', root) };
+  const holders: (string | undefined)[] = [];
+  const onEvent = ({ type }: LabEvent) => type === 'progress' && holders.push(activeRun()?.run);
+  const code = await runLab(folder, { signal, onEvent, level });
+  return { code, folder: findRun('sale', root), holders };
 }
 
 it('a study has one folder and one report, which includes the file that repeats it', async () => {
@@ -63,6 +66,11 @@ it('a study has one folder and one report, which includes the file that repeats 
   expect(read('result.csv').match(/^\w+/gm)).toEqual(['question', 'size', 'size', 'single']);
   expect(JSON.parse(read('result.json'))).toMatchObject({ ok: true, file: expect.stringContaining('seed: ') });
   expect(studyJunit(folder.read())).toMatch(/<testsuites tests="\d+" failures="0"/);
+});
+
+it('a study keeps the machine between its questions, and releases it at its end', async () => {
+  const { folder, holders } = await run(STUDY, () => 5);
+  expect([holders, activeRun()]).toEqual([[folder.id, folder.id], null]);
 });
 
 it('a question that misses a limit fails the study, and the next one is still answered', async () => {

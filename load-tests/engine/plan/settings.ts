@@ -26,6 +26,7 @@ export interface SettingDefinition<Value = SettingValue> {
   /** Valid values, for help texts and error messages. */
   readonly accepts: string;
   readonly choices?: readonly SettingValue[];
+  readonly unit?: 'ms' | 's';
   /** A level may have another default. */
   readonly default: Value;
   readonly levels: readonly LevelName[];
@@ -70,6 +71,7 @@ function time(unit: 'ms' | 's', initial: number, min: number, max: number): Valu
   const parse = (text: string): number => values.parse(String(parseDuration(text, { unit }) / unitMs));
   return {
     parse,
+    unit,
     accepts: `a time in whole ${unit === 's' ? 'seconds' : 'ms'} from ${min}${unit} to ${max}${unit}`,
     default: initial,
   };
@@ -82,6 +84,12 @@ function text(initial: string, accepts: string): Values<string> {
     throw new InputError('INVALID_VALUE', problem, `use one line of at most ${MAX_TEXT_LENGTH} characters`);
   };
   return { parse, accepts, default: initial };
+}
+
+/** The names of faults and processes may have capitals. A unit such as that of `10MB` keeps its own. */
+function faults(): Values<string> {
+  const values = text('none', 'name[:argument][@time], joined by +');
+  return { ...values, parse: (value) => values.parse(value).replace(/\b[a-z][\w-]*/gi, (name) => name.toLowerCase()) };
 }
 
 function setting<Value>(
@@ -140,10 +148,11 @@ export const settingDefinitions = {
   }),
   'replica-distance': setting(BOTH, 'simulated delay in ms of each direction between two brokers', {
     parse: parseReplicaDistance,
+    unit: 'ms',
     accepts: 'one-rack, two-zones, two-regions or up to 250 ms',
     default: 0,
   }),
-  fault: setting(UNDER_LOAD, 'what fails during the measurement', text('none', 'name[:argument][@time], joined by +')),
+  fault: setting(UNDER_LOAD, 'what fails during the measurement', faults()),
   'session-timeout': setting(
     UNDER_LOAD,
     'broker.session.timeout.ms in runs with faults',
@@ -174,6 +183,7 @@ export const settingDefinitions = {
   workers: setting(TICKETING, 'reservation worker processes', integer(1, 1, 64)),
   'work-per-seat': setting(TICKETING, 'simulated time in ms that a worker waits for each seat', {
     parse: parseWorkPerSeat,
+    unit: 'ms',
     accepts: 'a time of up to 5000 ms',
     default: 0,
   }),

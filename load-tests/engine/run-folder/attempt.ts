@@ -142,6 +142,8 @@ export interface Measurement {
   readonly buyers?: BuyerCounts;
   /** They depend on the settings of the sale. Runs of earlier releases have theirs in the plan. */
   readonly defaultLimits?: readonly Threshold[];
+  /** The longest times without a ticket, since the first buyer. */
+  readonly ticketGaps?: readonly { readonly fromMs: number; readonly toMs: number }[];
   readonly members?: Members;
   readonly timeline?: readonly SaleEvent[];
   readonly rehearsal?: Rehearsal | undefined;

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLock, lockHolder, tryLock } from '@seatlog/local-stack';
 import { CommandError, systemSleep } from '@seatlog/runtime';
+import type { LabEventBody } from '../run-folder/events.ts';
 import type { RunFolder } from '../run-folder/run-folder.ts';
 
 const POLL_MS = 500;
@@ -22,6 +23,16 @@ export function lockFolder(folder: RunFolder): Disposable {
   const lock = tryLock(folder.lockFile);
   if (!isLock(lock)) throw new CommandError(`The run ${folder.id} is already running, in process ${lock.holder}.`);
   return { [Symbol.dispose]: () => lock.release() };
+}
+
+/** A load test of a running shop does not lock the machine, so that shards can share one. */
+export async function lockMachineFor(
+  folder: RunFolder,
+  signal: AbortSignal,
+  emit: (event: LabEventBody) => void,
+): Promise<Disposable | null> {
+  if (folder.plan().load?.target) return null;
+  return await lockMachine(folder.id, signal, (message) => emit({ type: 'progress', message }));
 }
 
 /** Waits until no other run uses the machine, and calls `onWait` once for each run that it waits for. */

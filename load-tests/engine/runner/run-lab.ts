@@ -18,7 +18,7 @@ import { summarizeRun } from '../statistics/summarize-run.ts';
 import { isAsExpected } from '../verdict.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { commonRate, findCapacity } from './load-steps.ts';
-import { lockFolder, lockMachine } from './machine-lock.ts';
+import { lockFolder, lockMachineFor } from './machine-lock.ts';
 import { failedTrial, measureTrial } from './measure-trial.ts';
 import type { Level, Subject, Trial } from './subject.ts';
 
@@ -36,7 +36,7 @@ export interface RunOptions {
   /** Keeps the data of the processes in a subfolder of this folder. Default: it is deleted. */
   readonly keepDataIn?: string;
   readonly level: Level;
-  /** The id of the study, if the run is one of its questions. */
+  /** The id of the study, if the run is one of its questions. The study then has the lock of the machine. */
   readonly study?: string;
   /** Called after each round and at the end, with the attempts so far in the folder. */
   readonly writeReports: (folder: RunFolder) => Promise<unknown>;
@@ -113,10 +113,8 @@ class Runner {
   }
 
   async #measureAll(): Promise<void> {
-    const onWait = (message: string): void => this.#emit({ type: 'progress', message });
-    const { signal, study = this.#folder.id } = this.#options;
-    // A load test of a running shop does not lock the machine, so that shards can share one.
-    using _lock = this.#plan.load?.target ? null : await lockMachine(study, signal, onWait);
+    const { signal, study } = this.#options;
+    using _lock = study ? null : await lockMachineFor(this.#folder, signal, (event) => this.#emit(event));
     await endOrphans(this.#dataDirectory);
     wipeDataDirectory(this.#dataDirectory);
     await using _subject = { [Symbol.asyncDispose]: () => this.#stopSubject() };

@@ -2,7 +2,7 @@
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import type { RunFolder } from '../run-folder/run-folder.ts';
 import { ExitCode, worstExitCode } from './exit-code.ts';
-import { lockFolder } from './machine-lock.ts';
+import { lockFolder, lockMachineFor } from './machine-lock.ts';
 import { executeRun, type RunOptions } from './run-lab.ts';
 import { SetUpError } from './subject.ts';
 
@@ -17,6 +17,10 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
   };
   const writeReports = (): Promise<unknown> => options.writeReports(study);
   emit({ type: 'planned', run, pid: process.pid, rounds, attempts: order.length });
+  // After an interruption, the first question ends at once.
+  using _machine = await lockMachineFor(study, options.signal, emit).catch((error: unknown) =>
+    options.signal.aborted ? null : Promise.reject(error),
+  );
   const codes: number[] = [];
   const errors: unknown[] = [];
   const questions = study.questions();

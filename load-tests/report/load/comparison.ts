@@ -8,9 +8,9 @@ import { type LoadOutcome, mainAttempt, outcomeOfRun, outcomeOfValue } from '../
 import { median } from '../../engine/statistics/median.ts';
 import { isNever } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { formatInterval, formatNumber, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
+import { faultLabel, settingText, formatInterval, formatNumber, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
-import { addBuyers, buyerSentence, faultRemarks, faultSentence, thresholdText, wasJudged, were } from './verdict.ts';
+import { addBuyers, buyerSentence, faultCosts, faultRemarks, thresholdText, wasJudged, were } from './verdict.ts';
 
 /** Fewer of these cost less. The values of any other setting have no order, such as those of acks. */
 const SIZES = ['workers', 'partitions', 'apis', 'brokers'] as const;
@@ -116,7 +116,7 @@ function plainLabel({ dimensions }: Plan, { settings }: PlannedCell): string {
     mode: settings.mode === 'sync' ? 'without the log' : 'with the log',
     rate: `${settings.rate} buyers/s`,
   };
-  return dimensions.map(({ name }) => labels[name] ?? `${name.replaceAll('-', ' ')} ${settings[name]}`).join(', ');
+  return dimensions.map(({ name }) => labels[name] ?? `${name.replaceAll('-', ' ')} ${settingText(name, settings[name])}`).join(', ');
 }
 
 /** `tests` are those of `run.attempts`. The first element is the headline. */
@@ -129,23 +129,18 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
     const beginning = `With ${value}${count > 1 ? `, in test ${repeat}` : ''}:`;
     return test && attempt ? { test, attempt, beginning } : [];
   });
-  const [costliest] = shown.toSorted(
-    (a, b) => (b.test.figures['noTicketMs'] ?? 0) - (a.test.figures['noTicketMs'] ?? 0),
-  );
-  const fault =
-    costliest && faultSentence(costliest.test, costliest.attempt).replace(/\.$/, ` with ${costliest.test.value}.`);
+  const faults = new Set(run.attempts.flatMap(({ fault }) => (fault ? `${faultLabel(fault.name)}.` : [])));
+  const costs = faults.size > 0 ? [...faults, ...costsOfValues(run, comparison, tests)] : [];
   const ofValues = shown.flatMap(({ test, attempt, beginning }) => {
     const missed = test.thresholds.filter(({ held }) => !held).map(thresholdText);
     const outcome = run.plan.load && outcomeOfValue(run.plan.load, [attempt]);
     if (outcome !== 'passed' && (outcome !== 'missed-threshold' || test.steps.length > 0 || missed.length === 0))
       return `${beginning} ${[test.verdict[0], ...(test.problems.length > 0 ? test.problems : test.verdict.slice(1, 2))].join(' ')}`;
-    const cost = attempt.fault ? [faultSentence(test, attempt), buyerSentence([test])] : [];
-    const sentences = [...cost, ...(missed.length > 0 ? [`Missed: ${missed.join('; ')}.`] : [])];
-    return sentences.length > 0 ? `${beginning} ${sentences.join(' ')}` : [];
+    return missed.length > 0 ? `${beginning} Missed: ${missed.join('; ')}.` : [];
   });
   const disturbed = tests.filter(({ disturbances }) => disturbances.length > 0).length;
   return [
-    [answerOf(run, comparison), fault, buyerSentence(tests), fault && costOfValues(values)].filter(Boolean).join(' '),
+    [answerOf(run, comparison), ...costs, buyerSentence(tests)].join(' '),
     ...ofValues,
     ...new Set(run.attempts.filter((one) => one.fault?.lostQuorum).flatMap(faultRemarks)),
     ...ratioSentences(values[0]?.value ?? '', ratios),
@@ -157,14 +152,20 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
   ];
 }
 
-/** The totals do not say which value has paid for a fault, and how. */
-function costOfValues(values: readonly ValueRow[]): string {
-  if (values.length > MAX_NAMED_COSTS || !values.some(({ buyers }) => buyers?.failed || buyers?.lost)) return '';
-  const costs = values.flatMap(({ value, buyers, lost }) => {
-    if (buyers === null || lost === null) return [];
-    return `With ${value}, ${formatNumber(buyers.failed)} failed and ${were(buyers.lost, 'lost')}.`;
+/** Says what the fault has cost with each value. Of a long list, it names the answer and the longest stall. */
+function costsOfValues({ attempts }: Run, { values, answer }: Comparison, tests: readonly TestResult[]): string[] {
+  const byStall = tests.toSorted((a, b) => (b.figures['noTicketMs'] ?? 0) - (a.figures['noTicketMs'] ?? 0));
+  const notable = [...answer.slice(0, MAX_NAMED_COSTS - 1), byStall[0]?.value];
+  const named = values.filter(({ value }) => values.length <= MAX_NAMED_COSTS || notable.includes(value));
+  return named.flatMap(({ value, tests: count }) => {
+    const test = byStall.find((one) => one.value === value);
+    const attempt = test && attempts[tests.indexOf(test)];
+    if (!test?.buyers || attempt === undefined) return [];
+    const { failed, lost } = test.buyers;
+    const loss = test.orders.lost === null && lost === 0 ? [] : [were(lost, 'lost')];
+    const costs = [...faultCosts(test, attempt), `${formatNumber(failed)} failed`, ...loss];
+    return `With ${value}${count > 1 ? `, in test ${test.repeat}` : ''}: ${listOf(costs, 'and')}.`;
   });
-  return costs.join(' ');
 }
 
 function answerOf(run: Run, { values, answer }: Comparison): string {

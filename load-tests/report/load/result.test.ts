@@ -1,7 +1,7 @@
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { parseThreshold } from '../../engine/plan/load-plan.ts';
-import { defaultSettings } from '../../engine/plan/settings.ts';
+import { defaultSettings, settingDefinitions } from '../../engine/plan/settings.ts';
 import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import type { FoundPace } from '../../engine/run-folder/rehearsal.ts';
 import { normal } from '../../engine/statistics/difference.ts';
@@ -10,6 +10,7 @@ import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
 import { disturbed, outcome, syntheticList, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
 import { defaultLimits } from '../../levels/sale/verdict/default-limits.ts';
 import { withEffect } from '../../levels/sale/verdict/sale-verdict.ts';
+import { faultLabel } from '../labels.ts';
 import { renderReport, reportFormats } from '../render-report.ts';
 import { junitReport, resultCsv } from './data.ts';
 import { compareLoads } from './gate.ts';
@@ -63,7 +64,7 @@ it.each<[Partial<Attempt>, RegExp]>([
   ],
   [
     sale({ failed: 101 }, NEVER_MS),
-    /^99 ✗ 2 of 4 limits were missed\..*failed buyers 1\.01 %.*p99 to the ticket never/,
+    /^99 ✗ 2 of 4 limits were missed: failed buyers \(1\.01 %\) and p99 to the ticket \(never\)\./,
   ],
   [sale({}, 2001), /^99 ✗ 1 of 4 limits was missed/],
   [lost, /^1 ✗ The check failed\..* 2 were lost\. 2 accepted orders were lost with acks=all\. For example: o1\./],
@@ -99,6 +100,45 @@ it.each<[Partial<Attempt>, string[], number]>([
   [{ verdict: { lost: outcome(2) } }, ['lost<=2'], 1],
 ])('a limit of the user replaces the default of its kind: %#', (attempt, limits, exitCode) => {
   expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
+});
+
+describe('the headline of a test with a fault at 10 s', () => {
+  const resultOf = (tickets: [number, number][], captures: [number, number][] = []) => {
+    const spans = (all: [number, number][]) => all.map(([from, to]) => ({ fromMs: 1000 * from, toMs: 1000 * to }));
+    const longest = (all: [number, number][]) => 1000 * Math.max(0, ...all.map(([from, to]) => to - from));
+    const timeline = spans(captures).map((span) => ({ ...span, type: 'capture', text: '' }) as const);
+    const figures = { confirmP99Ms: 100, noTicketMs: longest(tickets), noCaptureMs: longest(captures) };
+    return loadResultOf(loadTest({ fault: { ...fault, atMs: 10_000 }, figures, ticketGaps: spans(tickets), timeline }));
+  };
+
+  it.each<[string, Parameters<typeof resultOf>, string, string[]]>([
+    ['a stall that the fault began', [[[9.9, 15], [1, 2]]], ': no ticket for 5.1 s.', []],
+    ['an earlier stall', [[[1, 8], [10, 12]]], ': no ticket for 2 s.', ['7 s without a ticket, which began before']],
+    ['only earlier stalls', [[[1, 8]]], '.', ['7 s without a ticket, which began before']],
+    ['a stall that went on', [[[4, 13]]], ': no ticket for 3 s.', ['9 s without a ticket, which began before']],
+    ['captures that stalled before', [[[10, 10.5]], [[7, 11.5]]], ': no ticket for 500 ms.', ['4.5 s, which began before']],
+    ['captures that stalled after', [[[10, 11]], [[10, 18]]], ': no ticket for 1 s, and no capture of a payment for 8 s.', []],
+  ])('L8 has only the cost after the fault, with %s', (_, stalls, cost, remarks) => {
+    const [headline, ...others] = resultOf(...stalls).verdict;
+    expect(headline).toContain(`Leader killed${cost} Of`);
+    expect(others).toEqual(remarks.map((text) => expect.stringContaining(text)));
+  });
+});
+
+it.each([
+  ['kill-worker+kill-redis', 'Worker killed and Redis killed'],
+  ['kill:broker-1:6s@3s+kill:broker-2@3s', 'broker-1 killed for 6 s at 3 s and broker-2 killed at 3 s'],
+  ['hold-followers@2s+kill-api@9s+kill-leader', 'Followers held back at 2 s, then leader killed and booking API killed at 9 s'],
+  ['Pause:Booking-API:2s', 'booking-api paused for 2 s'],
+  ['Hold-Followers:10MB', 'Followers held back (10MB)'],
+])('the fault %s is called "%s"', (typed, label) => {
+  expect(faultLabel(settingDefinitions.fault.parse(typed))).toBe(label);
+});
+
+it('the headline of a rehearsal names the limits that it missed', () => {
+  expect(loadResultOf(loadTest(fans({ pageP99Ms: 2100, errorFans: 151 }))).verdict[0]).toMatch(
+    /^2 of \d+ limits were missed: (?=.*fans who saw an error \(151\))(?=.*p99 of loading the page \(2\.1 s\))/,
+  );
 });
 
 it('gives declined cards as a reason only if they turned buyers away', () => {
@@ -222,7 +262,7 @@ describe('a list', () => {
     }));
     const result = loadResultOf(run);
     expect(result.verdict[0]).toMatch(
-      /^Only --min-isr 1 met all limits\. Leader killed: no ticket for 5\.2 s.* 8,551 failed/,
+      /^Only --min-isr 1 met all limits\. Leader killed\..* With --min-isr 2: no ticket for 5\.2 s, 8,551 failed/,
     );
     for (const text of [terminalLoadReport(result), resultCsv(result), junitReport(result)])
       expect(text).toMatch(/8,?551/);
@@ -235,8 +275,22 @@ describe('a list', () => {
       fault,
     }));
     expect(loadResultOf(run).verdict[0]).toMatch(
-      /^Only --min-isr 2 .* With --min-isr 1, 3 failed and 60 were lost\. With --min-isr 2, 70 failed and 0 were lost\.$/,
+      /^Only --min-isr 2 .* With --min-isr 1: .* 3 failed and 60 were lost\. With --min-isr 2: .* 70 failed and 0 were lost\./,
     );
+  });
+
+  it('names the time without a ticket of its answer and of its worst value, with their units', () => {
+    const run = syntheticList({ 'session-timeout': [500, 3000, 5000, 9000] }, ({ 'session-timeout': ms }) => ({
+      ...sale(),
+      figures: { confirmP99Ms: ms + 200, noTicketMs: ms + 100 },
+      fault,
+    }));
+    const { verdict, comparison } = loadResultOf(run);
+    expect(verdict[0]?.match(/With .*? for [\d.]+ m?s/g)).toEqual([
+      'With --session-timeout 500ms: no ticket for 600 ms',
+      'With --session-timeout 9s: no ticket for 9.1 s',
+    ]);
+    expect(comparison?.values[1]).toMatchObject({ value: '--session-timeout 3s', label: 'session timeout 3s' });
   });
 
   it.each([

@@ -24,7 +24,7 @@ import {
   valueOf,
 } from '../../engine/statistics/load-figures.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { faultLabel, plural } from '../labels.ts';
+import { faultLabel, plural, settingText } from '../labels.ts';
 import { conditionsOf, disturbancesOf } from './conditions.ts';
 import { problemsOf, verdictOf } from './verdict.ts';
 
@@ -76,7 +76,7 @@ export interface TestResult extends Members {
 }
 
 export const flagsOf = ({ dimensions }: Plan, { settings }: PlannedCell): string =>
-  dimensions.map(({ name }) => `--${name} ${settings[name]}`).join(' ');
+  dimensions.map(({ name }) => `--${name} ${settingText(name, settings[name])}`).join(' ');
 
 export function testResultOf(plan: Plan, recorded: Attempt | undefined): TestResult {
   const attempt = recorded ?? missingAttempt(plan);

@@ -3,7 +3,7 @@
  * no cause and predicts nothing. Pure.
  */
 import type { Attempt, ThresholdResult } from '../../engine/run-folder/attempt.ts';
-import type { BuyerCounts } from '../../engine/run-folder/sale-facts.ts';
+import type { BuyerCounts, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
 import { hasFigures, limitOf } from '../../engine/statistics/load-figures.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { faultLabel, formatMs, formatNumber, formatValue, listOf, plural, saleLabel } from '../labels.ts';
@@ -13,6 +13,11 @@ import type { TestResult } from './test-result.ts';
 type Facts = Omit<TestResult, 'verdict'>;
 
 type Judged = Omit<ThresholdResult, 'held'>;
+
+/** A stall that began this shortly before a fault cannot be told from one that began with it. */
+const LEAD_MS = 1000;
+/** The services that capture payments poll, so shorter pauses are usual. */
+const MIN_CAPTURE_STALL_MS = 3000;
 
 export function requirementText({ name, operator, limit }: Judged): string {
   const side = { '<': 'below', '<=': 'at most', '>': 'above', '>=': 'at least' }[operator];
@@ -61,7 +66,7 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
     ...thresholds.flatMap((one) => (one.held || steps.length > 0 ? [] : `Missed limit: ${thresholdText(one)}.`)),
     ...(main ? [`${plural(main.buyers, rehearsal ? 'fan' : 'buyer')} failed because ${main.explanation}.`] : []),
     ...faultRemarks(attempt),
-    ...(attempt.fault ? [] : captureCost(facts).map((cost) => `There was ${cost}, while confirmed orders waited.`)),
+    ...otherStalls(facts, attempt),
     ...(rehearsal ? rehearsalSentences(facts, rehearsal) : []),
     ...disturbances,
   ];
@@ -73,11 +78,11 @@ export const wasJudged = ({ buyers, thresholds }: Pick<Facts, 'buyers' | 'thresh
 
 function answerOf(facts: Facts, { fault }: Attempt): string {
   const { outcome, thresholds, orders } = facts;
-  const missed = thresholds.filter(({ held }) => !held).length;
+  const missed = thresholds.flatMap((one) => (one.held ? [] : `${saleLabel(one.name)} (${foundText(one)})`));
   const soldTwice = orders.soldTwice ? `: ${plural(orders.soldTwice, 'seat')} sold twice` : '';
   return {
     passed: wasJudged(facts) ? 'All limits were met.' : 'The check passed.',
-    'missed-threshold': `${missed} of ${plural(thresholds.length, 'limit')} ${missed === 1 ? 'was' : 'were'} missed.`,
+    'missed-threshold': `${missed.length} of ${plural(thresholds.length, 'limit')} ${missed.length === 1 ? 'was' : 'were'} missed: ${listOf(missed, 'and')}.`,
     'failed-check': `The check failed${soldTwice}.`,
     inconclusive: `The test is inconclusive. About its fault: ${fault?.noEffect}.`,
     'no-result': 'The sale was measured, but could not be checked.',
@@ -85,18 +90,52 @@ function answerOf(facts: Facts, { fault }: Attempt): string {
   }[outcome];
 }
 
-/** Captures also pause while no order is confirmed, which is no cost of its own. */
-function captureCost({ timeline, figures: { noCaptureMs = 0, noTicketMs = 0 } }: Facts): string[] {
-  const hasStalled = timeline.some(({ type }) => type === 'capture') && noCaptureMs > 1.5 * noTicketMs;
-  return hasStalled ? [`no capture of a payment for ${formatMs(noCaptureMs)}`] : [];
+/** The longest times without a ticket and without a capture, each without what lay before the first fault. */
+function stallsAfterFault({ figures, faults, timeline }: Facts, { ticketGaps = [] }: Attempt) {
+  const faultMs = faults[0]?.fromMs ?? Infinity;
+  const longest = (figure: string, stalls: readonly Pick<SaleEvent, 'fromMs' | 'toMs'>[]): number => {
+    const lengths = stalls.map(({ fromMs, toMs }) => {
+      const end = toMs ?? fromMs;
+      return { whole: end - fromMs, after: end - (fromMs < faultMs - LEAD_MS || end <= faultMs ? faultMs : fromMs) };
+    });
+    const [whole, after] = [lengths.map((one) => one.whole), lengths.map((one) => one.after)];
+    return Math.max(...after) === Math.max(...whole) ? (figures[figure] ?? 0) : Math.max(0, ...after);
+  };
+  const captures = timeline.filter(({ type }) => type === 'capture');
+  return { ticketMs: longest('noTicketMs', ticketGaps), captureMs: longest('noCaptureMs', captures) };
+}
+
+/** Captures also pause while no order is confirmed, which is no stall of their own. */
+const isCaptureStall = (captureMs: number, ticketMs: number): boolean =>
+  captureMs >= MIN_CAPTURE_STALL_MS && captureMs > 1.5 * ticketMs;
+
+/** Returns phrases such as "no ticket for 5 s". */
+export function faultCosts(facts: Facts, attempt: Attempt): string[] {
+  const { ticketMs, captureMs } = stallsAfterFault(facts, attempt);
+  return [
+    ...(ticketMs > 0 ? [`no ticket for ${formatMs(ticketMs)}`] : []),
+    ...(isCaptureStall(captureMs, ticketMs) ? [`no capture of a payment for ${formatMs(captureMs)}`] : []),
+  ];
+}
+
+/** The stalls that the headline does not name as the cost of a fault. */
+function otherStalls(facts: Facts, attempt: Attempt): string[] {
+  const { noTicketMs = 0, noCaptureMs = 0 } = facts.figures;
+  const { ticketMs, captureMs } = stallsAfterFault(facts, attempt);
+  const when = attempt.fault ? ', which began before the fault' : '';
+  return [
+    attempt.fault && noTicketMs > ticketMs && `There was a time of ${formatMs(noTicketMs)} without a ticket${when}.`,
+    isCaptureStall(noCaptureMs, noTicketMs) &&
+      (!attempt.fault || noCaptureMs > captureMs) &&
+      `There was no capture of a payment for ${formatMs(noCaptureMs)}${when}.`,
+  ].filter((sentence) => typeof sentence === 'string');
 }
 
 /** Empty without a fault. */
-export function faultSentence(facts: Facts, { fault }: Attempt): string {
-  if (fault === undefined) return '';
-  const { noTicketMs } = facts.figures;
-  const costs = [...(noTicketMs === undefined ? [] : [`no ticket for ${formatMs(noTicketMs)}`]), ...captureCost(facts)];
-  return `${faultLabel(fault.name)}${costs.length > 0 ? `: ${costs.join(', and ')}` : ''}.`;
+function faultSentence(facts: Facts, attempt: Attempt): string {
+  if (attempt.fault === undefined) return '';
+  const costs = faultCosts(facts, attempt);
+  return `${faultLabel(attempt.fault.name)}${costs.length > 0 ? `: ${costs.join(', and ')}` : ''}.`;
 }
 
 export function faultRemarks({ fault }: Attempt): string[] {

@@ -1,7 +1,6 @@
 /** Shows the events of a run: one line per attempt, and in a terminal also status lines that are redrawn. */
 import { formatNumber, type LabEvent } from '@seatlog/load-tests';
-import { formatDuration, joined, secondText } from '../load/progress-text.ts';
-import { cellText } from './plan-text.ts';
+import { cellText, formatDuration, joined, secondText } from '../load/progress-text.ts';
 
 const ERASE_PREVIOUS_LINE = '\u001B[1A\u001B[2K';
 const DEFAULT_COLUMNS = 80;

@@ -8,9 +8,7 @@ import {
   simulatedText,
 } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
-import { formatDuration } from '../load/progress-text.ts';
-
-export const cellText = (cell: string): string => (cell === 'all' ? 'baseline' : cell.replaceAll(',', ' '));
+import { cellText, formatDuration } from '../load/progress-text.ts';
 
 export function planText({ question, level, cells, order, rounds, estimatedSeconds, seed, baseline }: Plan): string {
   const cellCount = plural(cells.length, 'cell');

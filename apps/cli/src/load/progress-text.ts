@@ -1,9 +1,15 @@
 /** The texts of the progress that `load` and `lab` share. */
-import { formatNumber, type LabEvent } from '@seatlog/load-tests';
+import { formatNumber, type LabEvent, settingText } from '@seatlog/load-tests';
 
 export function formatDuration(seconds: number): string {
   if (seconds < 90) return `${Math.round(seconds)} s`;
   return seconds < 90 * 60 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
+}
+
+/** Turns the name of a cell into the settings that vary. */
+export function cellText(cell: string): string {
+  if (cell === 'all') return 'baseline';
+  return cell.replaceAll(/([^=,]+)=([^,]*),?/g, (_, name: string, value: string) => `${name}=${settingText(name, value)} `).trim();
 }
 
 export const joined = (parts: readonly (string | false)[]): string => parts.filter((part) => part !== false).join('  ');
