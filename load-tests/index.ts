@@ -14,12 +14,9 @@ export {
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';
-export { formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
-export { compareRuns, terminalComparison } from './report/compare-runs.ts';
-export { keptFiles, pageWithFigures } from './report/kept-run.ts';
-export { renderComparison, reportFormats, writeReports } from './report/render-report.ts';
-export { describeMachine } from './report/sentences.ts';
-export { terminalReport } from './report/text-reports.ts';
+export { describeMachine, formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
+export { keptFiles, pageWithFigures } from './report/lab/kept-run.ts';
+export { reportFormats, terminalReport, writeReports } from './report/render-report.ts';
 export { processFaults } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';
@@ -30,7 +27,7 @@ export { lockMachine } from './engine/runner/machine-lock.ts';
 export { levelOf, mergeShards, planRun, runLab } from './lab.ts';
 export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
 export { summarizeRun } from './engine/statistics/summarize-run.ts';
-export { markdownTable, markdownText } from './report/tables.ts';
+export { markdownTable, markdownText } from './report/text.ts';
 export { type Curve, type Stage } from './engine/generator/arrival-schedule.ts';
 export {
   MAX_LOAD_SECONDS,
@@ -38,7 +35,7 @@ export {
   parseInstant,
 } from './engine/plan/load-plan.ts';
 export { compareStudies, terminalStudyComparison } from './report/load/study-gate.ts';
-export { studyJunit, terminalStudyReport } from './report/load/study-formats.ts';
+export { studyJunit, terminalLoadReport } from './report/load/study-formats.ts';
 export { type StudyResult, studyResultOf } from './report/load/study-result.ts';
 export { optionsOf } from './study/entries.ts';
 export { parseThresholds } from './study/plan-load.ts';
@@ -46,7 +43,6 @@ export { NO_STUDY, type PlannedStudy, planStudy } from './study/plan-study.ts';
 export { listStudies, readStudy, type Study, withPathsIn } from './study/study-file.ts';
 export { buyersText } from './report/load/conditions.ts';
 export { type LoadResult, loadResultOf } from './report/load/result.ts';
-export { terminalLoadReport } from './report/load/text.ts';
 export type { ShopAccess } from './levels/sale/trials/target-trial.ts';
 export { junitReport, resultJson } from './report/load/data.ts';
 export { priceOfAcksAll } from './engine/statistics/acks-theory.ts';

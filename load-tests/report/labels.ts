@@ -7,7 +7,7 @@ import { simulatedText } from '../engine/plan/simulated-waiting.ts';
 import type { Run } from '../engine/run-folder/attempt.ts';
 import { FAN_STEPS } from '../engine/run-folder/rehearsal.ts';
 import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
-import { formatNumber, formatValue, unitOf } from '../engine/statistics/numbers.ts';
+import { formatNumber, formatValue, plural, unitOf } from '../engine/statistics/numbers.ts';
 
 export { formatMs, formatNumber, formatPercent, formatValue, plural } from '../engine/statistics/numbers.ts';
 
@@ -27,13 +27,11 @@ const figureLabels: Readonly<Record<string, string>> = {
   failed: 'failed requests',
   failedShare: 'failed requests',
   failedBuyerShare: 'failed buyers',
-  noResponseShare: 'share of buyers without a response',
   noResponseBuyers: 'buyers without a response',
   heldBackBuyers: 'buyers who found all connections in use',
   acceptedAfterLeaving: 'orders accepted after their buyers had left',
   soldOutShare: 'share of buyers who found no free seat',
   confirmedPerSecond: 'confirmed rate',
-  confirmMinMs: 'shortest time to the ticket',
   confirmP50Ms: 'p50 to the ticket',
   confirmP95Ms: 'p95 to the ticket',
   confirmP99Ms: 'p99 to the ticket',
@@ -45,7 +43,6 @@ const figureLabels: Readonly<Record<string, string>> = {
   stallMs: 'longest time without a confirmation',
   limitPerSecond: 'highest rate that held',
   queuedShare: 'share of buyers who had to queue',
-  minMs: 'lowest latency',
   maxMs: 'highest latency',
   cpuMsPerOrder: 'CPU time per order',
   p50Ms: 'p50 latency',
@@ -65,7 +62,6 @@ const figureLabels: Readonly<Record<string, string>> = {
   wholeMs: 'time until repaired',
   placeP50Ms: 'p50 until a place',
   placeP99Ms: 'p99 until a place',
-  waitP99Ms: 'p99 of the wait in the queue',
   takeoverMs: 'time until the successor has caught up',
   isrShrinkMs: 'time until the ISR shrinks',
   coordinatorReadyMs: 'time until the coordinator responds',
@@ -89,14 +85,6 @@ export const saleLabel = (name: string): string =>
     .replace('acknowledged', 'accepted')
     .replace(/(?<=^p[\d.]+) latency/, ' to the response');
 
-/** Returns `(12–15)` in the unit of the median, or nothing if both ends are equal. */
-export function formatRange(name: string, { median, low, high }: Figure): string {
-  const [, factor] = unitOf(name, median);
-  const from = formatNumber(low * factor);
-  const to = formatNumber(high * factor);
-  return from === to ? '' : `(${from}–${to})`;
-}
-
 /** Returns the interval of a ratio, as in `0.91 to 1.08 times`. */
 export function formatInterval(interval: readonly number[]): string {
   const ends = interval.map((end) =>
@@ -107,8 +95,11 @@ export function formatInterval(interval: readonly number[]): string {
 
 export const optional = (value?: number | null): string => (typeof value === 'number' ? formatNumber(value) : '–');
 
-export function formatFigure(name: string, figure: Figure | undefined): string {
-  return figure === undefined ? '–' : `${formatValue(name, figure.median)} ${formatRange(name, figure)}`.trim();
+/** Returns `13 ms (12–15)`. The range is left out if its ends are equal. */
+export function formatFigure(name: string, { median, low, high }: Figure): string {
+  const [, factor] = unitOf(name, median);
+  const [from, to] = [formatNumber(low * factor), formatNumber(high * factor)];
+  return `${formatValue(name, median)}${from === to ? '' : ` (${from}–${to})`}`;
 }
 
 export function formatComparison({ word, toBaseline }: Figure): string {
@@ -152,14 +143,14 @@ export function settingText(name: string, value: SettingValue = 'default'): stri
 }
 
 /** Returns the settings that vary, as in `acks=1 partitions=6`. */
-export function cellLabel(
-  { dimensions }: Plan,
-  { settings }: PlannedCell,
-  without: readonly string[] = [],
-  ifNone = 'all attempts',
-): string {
+export function cellLabel({ dimensions }: Plan, { settings }: PlannedCell, without: readonly string[] = []): string {
   const names = dimensions.map(({ name }) => name).filter((name) => !without.includes(name));
-  return names.map((name) => `${name}=${settingText(name, settings[name])}`).join(' ') || ifNone;
+  return names.map((name) => `${name}=${settingText(name, settings[name])}`).join(' ') || 'all attempts';
+}
+
+export function describeMachine({ cores, cpu, memoryGiB, system, node, commit, changed }: Plan['fingerprint']): string {
+  const code = commit === null ? 'unknown commit' : `commit ${commit.slice(0, 7)}${changed ? ' with changes' : ''}`;
+  return `${plural(cores, 'core')} (${cpu}), ${memoryGiB} GiB, ${system}, Node.js ${node}, ${code}`;
 }
 
 const brokerFaultLabels: Readonly<Record<string, string>> = {

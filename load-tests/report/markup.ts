@@ -1,6 +1,6 @@
 /** HTML from template literals. Values are escaped unless they are `Markup`. */
 import { readFileSync } from 'node:fs';
-import type { Table } from './tables.ts';
+import type { Table } from './report.ts';
 
 export interface Markup {
   readonly markup: string;
@@ -41,19 +41,11 @@ function render(content: Content): string {
 }
 
 /** A wide table scrolls by itself, also with the keyboard, so that the page does not. */
-export function scrollable(label: string, table: Markup): Markup {
-  return html`<div class="scroll" role="group" tabindex="0" aria-label="${label}">${table}</div>`;
-}
-
 export function htmlTable(label: string, [header = [], ...rows]: Table): Markup {
-  const body = rows.map(
-    ([first, ...others]) => html`<tr><th scope="row">${first}${others.map((text) => html`<td>${text}`)}`,
-  );
-  return scrollable(label, html`<table><thead><tr>${header.map((text) => html`<th>${text}`)}<tbody>${body}</table>`);
-}
-
-export function foldedTable(label: string, table: Table): Markup {
-  return html`<details><summary>${label}</summary>${htmlTable(label, table)}</details>`;
+  const cell = (text: string): Markup => html`<td class="${text.startsWith('✗') && 'bad'}">${unbrokenUnits(text)}`;
+  const body = rows.map(([first, ...others]) => html`<tr><th scope="row">${first}${others.map(cell)}`);
+  return html`<div class="scroll" role="group" tabindex="0" aria-label="${label}">
+    <table><thead><tr>${header.map((text) => html`<th>${text}`)}<tbody>${body}</table></div>`;
 }
 
 /** Keeps each number on one line with its unit. */
@@ -78,21 +70,7 @@ export function list(items: readonly string[]): Content {
   return items.length > 0 && html`<ul>${items.map((item) => html`<li>${unbrokenFlags(item)}`)}</ul>`;
 }
 
-export interface SectionOptions {
-  readonly title: string;
-  /** How to read the content. */
-  readonly guide: string;
-  readonly isWide?: boolean;
-  /** Writes TOO NOISY across the content. */
-  readonly isWorthless?: boolean;
-}
-
-export function section({ title, guide, isWide, isWorthless }: SectionOptions, ...content: readonly Content[]): Markup {
-  return html`<section class="${isWide && 'wide'} ${isWorthless && 'worthless'}">
-    <h2>${title}</h2><p class="guide">${withCode(guide)}</p>${content}</section>`;
-}
-
-/** A section of the whole width. An empty table has none. */
-export function tableSection(title: string, guide: string, table: Table): Content {
-  return table.length > 0 && section({ title, guide, isWide: true }, htmlTable(title, table));
+/** `guide` says how to read the content. */
+export function section(title: string, guide: string, ...content: readonly Content[]): Markup {
+  return html`<section><h2>${title}</h2><p class="guide">${withCode(guide)}</p>${content}</section>`;
 }

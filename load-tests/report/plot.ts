@@ -7,7 +7,7 @@ import { type Content, html, type Markup } from './markup.ts';
 
 const SYMBOLS = ['circle', 'square', 'triangle', 'diamond', 'cross', 'star'] as const;
 const GLYPHS = ['●', '■', '▲', '◆', '✚', '★'];
-export const MAX_SERIES = SYMBOLS.length;
+const MAX_SERIES = SYMBOLS.length;
 const MAX_SYMBOLS_PER_LINE = 8;
 export const WIDTH = 380;
 /** A file has no style sheet, so it gets the light colours of report.css. */
@@ -25,13 +25,13 @@ export const colour = (index: number): string => `var(--series-${(index % MAX_SE
 /** When the colours repeat, each comes with another symbol. */
 const shapeOf = (index: number): number => (index + Math.floor(index / MAX_SERIES)) % MAX_SERIES;
 
-export const symbol = (index: number): (typeof SYMBOLS)[number] => SYMBOLS[shapeOf(index)] ?? 'circle';
+const symbol = (index: number): (typeof SYMBOLS)[number] => SYMBOLS[shapeOf(index)] ?? 'circle';
 
 export const glyph = (index: number): Markup =>
   html`<i aria-hidden="true" style="color:${colour(index)}">${GLYPHS[shapeOf(index)]}</i>`;
 
 /** A line has a gap where y is NaN. */
-export type Point = readonly [x: number | string, y: number];
+type Point = readonly [x: number, y: number];
 
 /** Returns a line for each series, with the colour and the symbol that `legend` shows for its index. */
 export function lines(series: readonly (readonly Point[])[]): Plot.Markish[] {
@@ -64,10 +64,6 @@ export function plot(label: string, options: Plot.PlotOptions, names: readonly s
   const svg = Plot.plot({
     document: parseHTML('<html></html>').document,
     width: WIDTH,
-    height: 210,
-    marginTop: 26,
-    marginBottom: 38,
-    marginLeft: 42,
     className: 'plot',
     ...options,
     x: { tickSize: 0, tickPadding: 7, labelArrow: 'none', ...options.x },
@@ -106,7 +102,8 @@ function svgFile(title: string, names: readonly string[], note: string, markup: 
   return file.markup.replace(/var\(--([\w-]+)\)/g, (_, name: string) => FILE_COLOURS[name] ?? 'currentColor');
 }
 
-export function panels(items: readonly (readonly [caption: Content, chart: Content])[]): Markup {
-  const figures = items.map(([caption, chart]) => html`<figure><figcaption>${caption}</figcaption>${chart}</figure>`);
-  return html`<div class="panels">${figures}</div>`;
+export function figure(caption: Content, chart: Content, note = ''): Markup {
+  return html`<figure><figcaption>${caption}</figcaption>${chart}<small>${note}</small></figure>`;
 }
+
+export const panels = (figures: Content): Markup => html`<div class="panels">${figures}</div>`;

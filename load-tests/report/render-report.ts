@@ -1,14 +1,14 @@
 import { jsonLines, type StoredRun } from '../engine/run-folder/run-folder.ts';
 import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
-import type { Comparison } from './compare-runs.ts';
-import { csvReport } from './data-reports.ts';
-import { resultCsv, resultJson } from './load/data.ts';
+import { csvOfRows } from './csv.ts';
+import { cellRows, labReport } from './lab/sections.ts';
+import { resultJson, resultRows } from './load/data.ts';
 import { type LoadResult, loadResultOf } from './load/result.ts';
+import { loadReport } from './load/sections.ts';
+import { markdownStudyReport, studyRows, terminalLoadReport, terminalStudyReport } from './load/study-formats.ts';
 import { type StudyResult, studyResultOf } from './load/study-result.ts';
-import { markdownStudyReport, studyCsv } from './load/study-formats.ts';
-import { markdownLoadReport } from './load/text.ts';
 import type { Markup } from './markup.ts';
-import { markdownReport } from './text-reports.ts';
+import { markdownLayout, type TerminalLayout, terminalLayout } from './text.ts';
 
 export const reportFormats = ['html', 'md', 'csv', 'jsonl'] as const;
 export type ReportFormat = (typeof reportFormats)[number];
@@ -16,30 +16,29 @@ export type ReportFormat = (typeof reportFormats)[number];
 const MAX_CHART_NAME_LENGTH = 120;
 
 /** Not imported statically, because loading the chart library takes half a second. */
-const labPages = () => import('./html-report.ts');
-const loadPages = () => import('./load/html.ts');
+const pages = () => import('./html.ts');
 
 type Files = Record<string, string>;
 type Formats<Result> = Readonly<Record<ReportFormat, (result: Result) => Files | Promise<Files>>>;
 
 const labFormats: Formats<RunSummary> = {
-  html: async (summary) => filesOf((await labPages()).htmlReport(summary)),
-  md: (summary) => ({ 'report.md': markdownReport(summary) }),
-  csv: (summary) => ({ 'cells.csv': csvReport(summary) }),
+  html: async (summary) => filesOf((await pages()).htmlLabReport(summary)),
+  md: (summary) => ({ 'report.md': markdownLayout(labReport(summary)) }),
+  csv: (summary) => ({ 'cells.csv': csvOfRows(cellRows(summary)) }),
   jsonl: (summary) => ({ 'cells.jsonl': jsonLines(summary.cells) }),
 };
 
 const loadFormats: Formats<LoadResult> = {
-  html: async (result) => filesOf((await loadPages()).htmlLoadReport(result)),
-  md: (result) => ({ 'report.md': markdownLoadReport(result) }),
-  csv: (result) => ({ 'result.csv': resultCsv(result) }),
+  html: async (result) => filesOf((await pages()).htmlLoadReport(result)),
+  md: (result) => ({ 'report.md': markdownLayout(loadReport(result)) }),
+  csv: (result) => ({ 'result.csv': csvOfRows(resultRows(result)) }),
   jsonl: (result) => ({ 'result.json': `${resultJson(result)}\n` }),
 };
 
 const studyFormats: Formats<StudyResult> = {
-  html: async (study) => filesOf((await loadPages()).htmlStudyReport(study)),
+  html: async (study) => filesOf((await pages()).htmlStudyReport(study)),
   md: (study) => ({ 'report.md': markdownStudyReport(study) }),
-  csv: (study) => ({ 'result.csv': studyCsv(study) }),
+  csv: (study) => ({ 'result.csv': csvOfRows(studyRows(study)) }),
   jsonl: (study) => ({ 'result.json': `${resultJson(study)}\n` }),
 };
 
@@ -62,8 +61,12 @@ function filesOf({ markup, charts = [] }: Markup): Files {
   };
 }
 
-export async function renderComparison(comparison: Comparison): Promise<string> {
-  return (await labPages()).htmlComparison(comparison);
+/** The lab leaves out the tables that its page folds away. */
+export function terminalReport(run: StoredRun, options: SummaryOptions & TerminalLayout = {}): string {
+  if (run.questions !== undefined) return terminalStudyReport(studyResultOf(run), options);
+  if (run.plan.load !== undefined) return terminalLoadReport(loadResultOf(run), options);
+  const report = labReport(summarizeRun(run, options));
+  return terminalLayout({ ...report, sections: report.sections.filter(({ isFolded }) => !isFolded) }, options);
 }
 
 /** Writes all formats by default, and returns the paths of the files in the folder. */

@@ -88,7 +88,7 @@ it('an interrupted study does not pass, also not as JUnit', async () => {
   expect(studyJunit(folder.read())).toMatch(/name="sale: single" tests="1" failures="1"/);
 });
 
-it('two runs of a study are compared value by value', async () => {
+it('two runs of a study are compared value by value', { tags: 'long' }, async () => {
   const text = `repeats: 3\n${STUDY}`;
   const before = (await run(text, () => 5)).folder.read();
   const after = (await run(text, ({ workers }) => (workers === 1 ? 20 : 5))).folder.read();

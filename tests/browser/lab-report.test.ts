@@ -19,7 +19,7 @@ it('the report of the lab is accessible on a phone without a network', { tags: '
   const messages: string[] = [];
   page.on('console', (message) => messages.push(message.text()));
   await page.goto(pathToFileURL(file).href);
-  await page.getByText('Table of the quantiles').click();
+  await page.getByText('CPU time by process · ').click();
   expect(messages).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
 

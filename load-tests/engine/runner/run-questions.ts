@@ -18,9 +18,10 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
   const writeReports = (): Promise<unknown> => options.writeReports(study);
   emit({ type: 'planned', run, pid: process.pid, rounds, attempts: order.length });
   // After an interruption, the first question ends at once.
-  using _machine = await lockMachineFor(study, options.signal, emit).catch((error: unknown) =>
-    options.signal.aborted ? null : Promise.reject(error),
-  );
+  using _machine = await lockMachineFor(study, options.signal, emit).catch((error: unknown) => {
+    if (options.signal.aborted) return null;
+    throw error;
+  });
   const codes: number[] = [];
   const errors: unknown[] = [];
   const questions = study.questions();

@@ -29,7 +29,6 @@ const failedBuyers = ({ buyers, figures, counts }: Load): number =>
 
 /** Known for each step of a search. An arrival that was dropped counts as a failed request. */
 export const loadReaders = {
-  minMs: figure('minMs'),
   p50Ms: latency('p50'),
   p95Ms: latency('p95'),
   p99Ms: latency('p99'),
@@ -39,13 +38,11 @@ export const loadReaders = {
   failedShare: (load: Load) => failed(load) / Math.max(1, (load.figures['requests'] ?? 0) + load.counts.dropped),
   failedBuyers,
   failedBuyerShare: (load: Load) => failedBuyers(load) / Math.max(1, load.counts.offered),
-  noResponseShare: ({ counts, figures }: Load) => (figures['noResponseBuyers'] ?? 0) / Math.max(1, counts.offered),
   soldOutShare: ({ counts, figures }: Load) => (figures['soldOutBuyers'] ?? 0) / Math.max(1, counts.offered),
   queuedShare: ({ counts, figures }: Load) => (figures['queuedBuyers'] ?? 0) / Math.max(1, counts.offered),
   dropped: ({ counts }: Load) => counts.dropped,
   ratePerSecond: ackedPerSecond,
   confirmedPerSecond: figure('confirmedPerSecond'),
-  confirmMinMs: figure('confirmMinMs'),
   confirmP50Ms: figure('confirmP50Ms'),
   confirmP95Ms: figure('confirmP95Ms'),
   confirmP99Ms: figure('confirmP99Ms'),

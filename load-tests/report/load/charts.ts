@@ -4,11 +4,11 @@ import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { formatMs } from '../labels.ts';
 import { type Content, html, section } from '../markup.ts';
-import { colour, panels, plot } from '../plot.ts';
-import { waterfalls } from '../stage-charts.ts';
+import { colour, figure, panels, plot } from '../plot.ts';
+import { waterfalls } from './stages.ts';
 import type { LoadResult } from './result.ts';
 import type { Second, TestResult } from './test-result.ts';
-import { type Line, type Reader, timeChart } from './time-chart.ts';
+import { type Line, type Reader, timeChart } from '../time-chart.ts';
 
 /** Names the question and the test of a chart, because their files share a folder. */
 export type Scope = readonly string[];
@@ -116,10 +116,11 @@ export function chartsOfTest({ seconds, faults }: TestResult, scope: Scope): Con
   });
   const guide =
     'A line has a gap where nothing was measured. The backlog is counted once a second, so its peak can be higher.';
-  return section({ title: 'Second by second', guide, isWide: true }, html`<div class="panels">${charts}</div>`);
+  return section('Second by second', guide, panels(charts));
 }
 
 export function stageCharts({ stages }: TestResult, scope: Scope): Content {
+  if (stages.length === 0) return null;
   const charts = waterfalls(stages).map(({ title, total, bars }) => {
     const marks = [
       Plot.barX(bars, {
@@ -145,7 +146,7 @@ export function stageCharts({ stages }: TestResult, scope: Scope): Content {
       [],
       `Each bar begins where the one above it ends. In total: ${total}.`,
     );
-    return [html`<b>${title}: ${total}</b>`, chart] as const;
+    return figure(html`<b>${title}: ${total}</b>`, chart);
   });
   return panels(charts);
 }

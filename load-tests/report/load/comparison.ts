@@ -8,7 +8,17 @@ import { type LoadOutcome, mainAttempt, outcomeOfRun, outcomeOfValue } from '../
 import { median } from '../../engine/statistics/median.ts';
 import { isNever } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { faultLabel, settingText, formatInterval, formatNumber, formatPercent, formatValue, listOf, plural, saleLabel } from '../labels.ts';
+import {
+  faultLabel,
+  settingText,
+  formatInterval,
+  formatNumber,
+  formatPercent,
+  formatValue,
+  listOf,
+  plural,
+  saleLabel,
+} from '../labels.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
 import { addBuyers, buyerSentence, faultCosts, faultRemarks, thresholdText, wasJudged, were } from './verdict.ts';
 
@@ -86,7 +96,7 @@ export function comparisonOf(run: Run, tests: readonly TestResult[]): Comparison
 }
 
 /** Returns null if any count is unknown. */
-function totalOf(counts: readonly (number | null)[]): number | null {
+export function totalOf(counts: readonly (number | null)[]): number | null {
   return counts.includes(null) ? null : sum(counts.map(Number));
 }
 
@@ -116,7 +126,9 @@ function plainLabel({ dimensions }: Plan, { settings }: PlannedCell): string {
     mode: settings.mode === 'sync' ? 'without the log' : 'with the log',
     rate: `${settings.rate} buyers/s`,
   };
-  return dimensions.map(({ name }) => labels[name] ?? `${name.replaceAll('-', ' ')} ${settingText(name, settings[name])}`).join(', ');
+  return dimensions
+    .map(({ name }) => labels[name] ?? `${name.replaceAll('-', ' ')} ${settingText(name, settings[name])}`)
+    .join(', ');
 }
 
 /** `tests` are those of `run.attempts`. The first element is the headline. */

@@ -5,8 +5,7 @@ import type { Settings } from '../../engine/plan/settings.ts';
 import { MAX_OTHERS_SHARE, machineSigns } from '../../engine/machine/noise-signs.ts';
 import type { Attempt } from '../../engine/run-folder/attempt.ts';
 import { limitOf } from '../../engine/statistics/load-figures.ts';
-import { capitalize, formatMs, formatNumber, formatPercent, plural, simulatedIn } from '../labels.ts';
-import { describeMachine } from '../sentences.ts';
+import { capitalize, describeMachine, formatMs, formatNumber, formatPercent, plural, simulatedIn } from '../labels.ts';
 
 /** A generator that is later than this no longer offers the planned arrivals. */
 const MAX_GENERATOR_DELAY_MS = 100;
@@ -20,7 +19,7 @@ const present = (texts: readonly (string | false | null | undefined)[]): string[
 const isBusy = (othersShare: number): boolean => Math.round(100 * othersShare) / 100 > MAX_OTHERS_SHARE;
 
 /** Beside a running shop, the test cannot tell that shop from other programs. */
-export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[] {
+export function disturbancesOf({ target }: Pick<LoadPlan, 'target'>, attempt: Attempt): string[] {
   const { machine, counts, generatorDelayP99Ms: delayMs = 0 } = attempt;
   const { standstillMs = 0, lateStartMs = 0, heldBackBuyers = 0, connectionLimit = 0 } = attempt.figures;
   const signs = new Map(machine ? machineSigns(machine, []) : []);

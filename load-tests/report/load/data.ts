@@ -1,7 +1,6 @@
 /** The result of a load test for other programs: JSON, CSV, and the XML that CI servers read. */
 import { terminalText } from '@seatlog/runtime';
 import { sum } from '../../engine/statistics/sum.ts';
-import { csvText } from '../data-reports.ts';
 import type { LoadResult } from './result.ts';
 import type { TestResult } from './test-result.ts';
 import { thresholdText } from './verdict.ts';
@@ -29,13 +28,6 @@ export function resultRows(result: LoadResult): Record<string, unknown>[] {
     disturbances: disturbances.join(' '),
   }));
 }
-
-export function csvOfRows(rows: readonly Record<string, unknown>[]): string {
-  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
-  return csvText([names, ...rows.map((row) => names.map((name) => row[name]))]);
-}
-
-export const resultCsv = (result: LoadResult): string => csvOfRows(resultRows(result));
 
 type Case = readonly [name: string, failure: string | null];
 

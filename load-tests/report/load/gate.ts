@@ -1,13 +1,15 @@
-/** `seatlog load compare`: decides whether a later load test is worse than an earlier one. Pure. */
-import { CommandError, terminalLines } from '@seatlog/runtime';
+/** `seatlog load compare`: decides whether a later load test or run of the lab is worse than an earlier one. Pure. */
+import { CommandError } from '@seatlog/runtime';
 import { CONFIDENCE, DEFAULT_TOLERANCE, MIN_SAMPLES, worstAllowed } from '@seatlog/view-contracts/noise';
 import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import { FAN_STEPS } from '../../engine/run-folder/rehearsal.ts';
 import { ExitCode } from '../../engine/runner/exit-code.ts';
+import { figureOf } from '../../engine/statistics/attempt-figures.ts';
 import { changesBetween, isComplete, kindOf } from '../../engine/statistics/compare-values.ts';
 import { judgeThresholds, limitsOf, stageFigure } from '../../engine/statistics/load-figures.ts';
 import { isNever } from '../../engine/statistics/numbers.ts';
 import {
+  figureLabel,
   formatInterval,
   formatNumber,
   formatPercent,
@@ -17,15 +19,14 @@ import {
   saleLabel,
   simulationNotes,
 } from '../labels.ts';
-import { alignedText, bullets, paragraphs } from '../tables.ts';
-import { rowOf } from './comparison.ts';
+import { terminalLayout } from '../text.ts';
+import { totalOf } from './comparison.ts';
 import { disturbancesOf } from './conditions.ts';
-import { testResultOf } from './test-result.ts';
-import { verdictText } from './text.ts';
 import { problemsOf, thresholdText } from './verdict.ts';
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
 const OF_THE_BUYERS = new Set([
+  'level',
   'rate',
   'seconds',
   'stages',
@@ -51,6 +52,9 @@ const COMPARED = {
   fans: ['failedBuyerShare', 'errorFans', 'mostSoldMs', ...ofSteps('P50'), ...ofSteps('P99')],
   search: ['limitPerSecond'],
 };
+
+/** The lab compares these, and the times and CPU times that its experiment asks for. */
+const OF_THE_LAB = ['p50Ms', 'p99Ms', 'ratePerSecond', 'cpuMsPerThousand'];
 
 /** A p99 rests on a few orders, and captures wait for timers. Both can fail a comparison, but not leave it undecided. */
 const ROUGH = /99Ms$|^captureStageMs$/;
@@ -100,16 +104,17 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
     ...hallDifferences([before, earlier], [after, later]),
   ];
   const isComparable = !differences.some(({ name }) => OF_THE_BUYERS.has(name));
-  const figures = figuresOf(earlier, later, tolerance).map((one) => (isComparable ? one : { ...one, answer: null }));
-  const failure = newFailure(earlier, later);
+  const figures = figuresOf(after, earlier, later, tolerance).map((one) =>
+    isComparable ? one : { ...one, answer: null },
+  );
+  const failure = newFailure(after, earlier, later);
   const [outcome, ...sentences] = failure
     ? (['new-failure', `The later test has a new failure. ${failure}`] as const)
     : isComparable
       ? judge(figures, newlyMissed(after, earlier, later))
       : (['not-comparable', 'The speeds cannot be compared, because the tests had different loads or halls.'] as const);
   const changed = differences.map((one) => `${one.name} ${one.before} → ${one.after}`);
-  const lostIn = ({ plan }: Run, attempts: readonly Attempt[]) =>
-    rowOf(attempts.map((one) => testResultOf(plan, one))).lost;
+  const lostIn = (attempts: readonly Attempt[]) => totalOf(attempts.map(({ verdict }) => verdict.lost?.found ?? null));
   return {
     ok: outcome === 'not-worse',
     exitCode: EXIT_CODES[outcome],
@@ -120,7 +125,7 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
     ],
     before: before.plan.run,
     after: after.plan.run,
-    lost: { before: lostIn(before, earlier), after: lostIn(after, later) },
+    lost: { before: lostIn(earlier), after: lostIn(later) },
     differences,
     figures,
     conditions: [
@@ -134,14 +139,12 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
 
 function conditionsOf(side: string, { plan: { run, load } }: Run, attempts: readonly Attempt[]): string[] {
   const disturbances = attempts.flatMap((one) =>
-    (load ? disturbancesOf(load, one) : []).map((text) => `${side}, test ${one.round}: ${text}`),
+    disturbancesOf(load ?? {}, one).map((text) => `${side}, test ${one.round}: ${text}`),
   );
   return [`${side}: ${run}, ${plural(attempts.length, 'test')}.`, ...disturbances];
 }
 
 function completeAttempts({ plan, attempts }: Run): readonly Attempt[] {
-  if (plan.load === undefined)
-    throw new CommandError(`${plan.run} is a run of the lab, not a load test. Use seatlog lab compare.`);
   const complete = attempts.filter(isComplete);
   if (complete.length > 0) return complete;
   throw new CommandError(`${plan.run} was interrupted or could not run, so it has no result to compare.`);
@@ -156,6 +159,9 @@ function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string
   );
   return {
     ...plan.cells[0]?.settings,
+    level: plan.level,
+    // With `auto`, each run of the lab finds its own.
+    rate: attempt?.rate,
     ...(target && {
       acks: attempt?.shop?.acks.join(', then ') || undefined,
       partitions: attempt?.shop?.partitions ?? undefined,
@@ -204,24 +210,37 @@ function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): Loa
 }
 
 /** The stages of a search are those of a step that differs between two searches. */
-function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], tolerance: number): FigureChange[] {
+function figuresOf(
+  { plan }: Run,
+  earlier: readonly Attempt[],
+  later: readonly Attempt[],
+  tolerance: number,
+): FigureChange[] {
   const kind = kindOf(later);
   const stages = (later[0]?.stages ?? []).filter(({ id }) => id !== 'generator');
-  const names = [...COMPARED[kind], ...(kind === 'search' ? [] : [...stages.map(stageFigure), 'cpuMsPerOrder'])];
-  const design = { questions: 1, tolerance, asksOnlyIfWorse: true };
-  return changesBetween(earlier, later, names, design).map(({ name, before, after, interval, answer }) => {
+  const ofSale = [...COMPARED[kind], ...(kind === 'search' ? [] : [...stages.map(stageFigure), 'cpuMsPerOrder'])];
+  const ofLab = [...new Set([...plan.figures.filter((name) => /Ms$|^cpu/.test(name)), ...OF_THE_LAB])];
+  // The lab also asks about differences that no buyer would feel.
+  const design = { questions: 1, tolerance, asksOnlyIfWorse: true, ...(!plan.load && { min: 0 }) };
+  const changes = plan.load
+    ? changesBetween(earlier, later, ofSale, design)
+    : changesBetween(earlier, later, ofLab, design, quietFigureOf);
+  return changes.map(({ name, before, after, interval, answer }) => {
     const stage = stages.find((one) => stageFigure(one) === name);
     return {
       name,
-      label: stage ? `phase "${stage.name}"` : saleLabel(name),
+      label: stage ? `phase "${stage.name}"` : (plan.load ? saleLabel : figureLabel)(name),
       before,
       after,
-      allowed: worstAllowed(name, before, tolerance),
+      allowed: worstAllowed(name, before, tolerance, design.min),
       interval,
       answer: answer === 'same' ? 'not worse' : answer === 'undecided' && ROUGH.test(name) ? null : answer,
     };
   });
 }
+
+const quietFigureOf = (name: string, attempt: Attempt): number | undefined =>
+  attempt.status === 'noisy' ? undefined : figureOf(attempt, name);
 
 /** Describes the thresholds of the later test that it missed, and that every earlier repeat would have held. */
 function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after: readonly Attempt[]): string[] {
@@ -233,15 +252,17 @@ function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after:
   });
 }
 
-/** Returns the sentence about damage of a kind that the earlier test did not have. */
-function newFailure(before: readonly Attempt[], after: readonly Attempt[]): string | undefined {
+/** Returns the sentence about damage of a kind that the earlier test did not have. The lab provokes some on purpose. */
+function newFailure({ plan }: Run, before: readonly Attempt[], after: readonly Attempt[]): string | undefined {
   const kindsOf = ({ verdict, violations }: Attempt): string[] => [
-    ...Object.entries(verdict).flatMap(([name, { found }]) => (found && name !== 'undecided' ? name : [])),
+    ...Object.entries(verdict).flatMap(([name, { found, expected }]) =>
+      found && name !== 'undecided' && (plan.load || expected === 'none') ? name : [],
+    ),
     ...(violations.length > 0 ? ['violation'] : []),
   ];
   const known = new Set(before.flatMap(kindsOf));
   const worse = after.find((attempt) => kindsOf(attempt).some((kind) => !known.has(kind)));
-  return worse && problemsOf(worse).join(' ');
+  return worse && problemsOf(worse, plan.load ? undefined : 'record').join(' ');
 }
 
 function judge(
@@ -270,18 +291,21 @@ function judge(
 }
 
 export function terminalLoadComparison(comparison: LoadComparison, isResultLast = false): string {
-  const { exitCode, verdict, lost, figures, conditions } = comparison;
+  const { verdict, lost, figures, conditions } = comparison;
   const rows = figures.map(({ name, label, before, after, allowed, interval, answer }) => [
     label,
     ...[before, after, allowed].map((value) => formatValue(name, value)),
     interval && before > 0 && !isNever(name, Math.max(before, after)) ? formatInterval(interval) : '–',
     answer === 'worse' ? '✗ worse' : (answer ?? ''),
   ]);
-  const table = alignedText([
+  const table = [
     ['', 'before', 'after', 'allowed', `ratio (${formatPercent(CONFIDENCE)} interval)`, ''],
-    ['lost orders', ...[lost.before, lost.after].map((count) => (count === null ? '?' : formatNumber(count)))],
+    ['lost', ...[lost.before, lost.after].map((count) => (count === null ? '?' : formatNumber(count)))],
     ...rows,
-  ]);
-  const result = verdictText(exitCode === ExitCode.OK ? '✓' : exitCode === ExitCode.NO_RESULT ? '?' : '✗', verdict);
-  return terminalLines(paragraphs(...[table, bullets(conditions)].toSpliced(isResultLast ? 2 : 0, 0, result)));
+  ];
+  const sections = [{ title: 'Figures', guide: '', table }];
+  return terminalLayout({ mark: markOf(comparison), verdict, sections, conditions }, { isResultLast });
 }
+
+export const markOf = ({ exitCode }: Pick<LoadComparison, 'exitCode'>): string =>
+  exitCode === ExitCode.OK ? '✓' : exitCode === ExitCode.NO_RESULT ? '?' : '✗';

@@ -10,7 +10,8 @@ import {
 import { duration } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { capitalize, formatNumber, formatPercent, optional, plural } from '../labels.ts';
-import type { Fact, Section } from './sections.ts';
+import type { Section } from '../report.ts';
+import type { Fact } from './sections.ts';
 import type { TestResult } from './test-result.ts';
 
 type Test = Pick<TestResult, 'figures' | 'orders'>;

@@ -11,11 +11,10 @@ import { disturbed, outcome, syntheticList, syntheticRun, withLatency } from '..
 import { defaultLimits } from '../../levels/sale/verdict/default-limits.ts';
 import { withEffect } from '../../levels/sale/verdict/sale-verdict.ts';
 import { faultLabel } from '../labels.ts';
-import { renderReport, reportFormats } from '../render-report.ts';
-import { junitReport, resultCsv } from './data.ts';
+import { renderReport, reportFormats, terminalReport } from '../render-report.ts';
+import { junitReport, resultRows } from './data.ts';
 import { compareLoads } from './gate.ts';
 import { loadResultOf, markOf } from './result.ts';
-import { terminalLoadReport } from './text.ts';
 
 function sale(counts: Partial<Attempt['buyers']> = {}, confirmP99Ms = 100): Partial<Attempt> {
   const { turnedAway = 0, failed = 0, lost = 0, unfinished = 0 } = counts;
@@ -112,12 +111,42 @@ describe('the headline of a test with a fault at 10 s', () => {
   };
 
   it.each<[string, Parameters<typeof resultOf>, string, string[]]>([
-    ['a stall that the fault began', [[[9.9, 15], [1, 2]]], ': no ticket for 5.1 s.', []],
-    ['an earlier stall', [[[1, 8], [10, 12]]], ': no ticket for 2 s.', ['7 s without a ticket, which began before']],
+    [
+      'a stall that the fault began',
+      [
+        [
+          [9.9, 15],
+          [1, 2],
+        ],
+      ],
+      ': no ticket for 5.1 s.',
+      [],
+    ],
+    [
+      'an earlier stall',
+      [
+        [
+          [1, 8],
+          [10, 12],
+        ],
+      ],
+      ': no ticket for 2 s.',
+      ['7 s without a ticket, which began before'],
+    ],
     ['only earlier stalls', [[[1, 8]]], '.', ['7 s without a ticket, which began before']],
     ['a stall that went on', [[[4, 13]]], ': no ticket for 3 s.', ['9 s without a ticket, which began before']],
-    ['captures that stalled before', [[[10, 10.5]], [[7, 11.5]]], ': no ticket for 500 ms.', ['4.5 s, which began before']],
-    ['captures that stalled after', [[[10, 11]], [[10, 18]]], ': no ticket for 1 s, and no capture of a payment for 8 s.', []],
+    [
+      'captures that stalled before',
+      [[[10, 10.5]], [[7, 11.5]]],
+      ': no ticket for 500 ms.',
+      ['4.5 s, which began before'],
+    ],
+    [
+      'captures that stalled after',
+      [[[10, 11]], [[10, 18]]],
+      ': no ticket for 1 s, and no capture of a payment for 8 s.',
+      [],
+    ],
   ])('L8 has only the cost after the fault, with %s', (_, stalls, cost, remarks) => {
     const [headline, ...others] = resultOf(...stalls).verdict;
     expect(headline).toContain(`Leader killed${cost} Of`);
@@ -128,7 +157,10 @@ describe('the headline of a test with a fault at 10 s', () => {
 it.each([
   ['kill-worker+kill-redis', 'Worker killed and Redis killed'],
   ['kill:broker-1:6s@3s+kill:broker-2@3s', 'broker-1 killed for 6 s at 3 s and broker-2 killed at 3 s'],
-  ['hold-followers@2s+kill-api@9s+kill-leader', 'Followers held back at 2 s, then leader killed and booking API killed at 9 s'],
+  [
+    'hold-followers@2s+kill-api@9s+kill-leader',
+    'Followers held back at 2 s, then leader killed and booking API killed at 9 s',
+  ],
   ['Pause:Booking-API:2s', 'booking-api paused for 2 s'],
   ['Hold-Followers:10MB', 'Followers held back (10MB)'],
 ])('the fault %s is called "%s"', (typed, label) => {
@@ -143,14 +175,12 @@ it('the headline of a rehearsal names the limits that it missed', () => {
 
 it('gives declined cards as a reason only if they turned buyers away', () => {
   const reportOf = (turnedAway: number) =>
-    terminalLoadReport(
-      loadResultOf(
-        loadTest({
-          ...sale({ turnedAway }),
-          counts: { ...loadTest({}).attempts[0]!.counts, refused: { PAYMENT_DECLINED: 9 } },
-          figures: { soldOutBuyers: 66 },
-        }),
-      ),
+    terminalReport(
+      loadTest({
+        ...sale({ turnedAway }),
+        counts: { ...loadTest({}).attempts[0]!.counts, refused: { PAYMENT_DECLINED: 9 } },
+        figures: { soldOutBuyers: 66 },
+      }),
     );
   expect(reportOf(66)).toMatch(/66 found no free seat\n/);
   expect(reportOf(75)).toContain('66 found no free seat and 9 cards declined');
@@ -204,7 +234,7 @@ it.each<[Partial<FoundPace>, RegExp]>([
 ])('a search for the pace begins with its answer: %j', (found, expected) => {
   const steps = [{ pace: 115, seconds: 9, enteredPerSecond: 99, outcome: 'too-high', reason: 'brake' }] as const;
   const foundPace: FoundPace = { pace: 90, heldPerSecond: 100, limit: 'shop', isLowerBound: false, steps, ...found };
-  expect(terminalLoadReport(loadResultOf(loadTest({ rehearsal: { ...rehearsal, foundPace } })))).toMatch(expected);
+  expect(terminalReport(loadTest({ rehearsal: { ...rehearsal, foundPace } }))).toMatch(expected);
 });
 
 it('L8 all formats show the same number, and each chart is also a file', async () => {
@@ -214,7 +244,7 @@ it('L8 all formats show the same number, and each chart is also a file', async (
     ...(await Promise.all(reportFormats.map((format) => renderReport(summary, format)))),
   ) as Record<string, string>;
   for (const name of ['report.html', 'report.md', 'result.csv', 'result.json']) expect(files[name]).toContain('771');
-  expect(terminalLoadReport(loadResultOf(summary))).toContain('771');
+  expect(terminalReport(summary)).toContain('771');
   const charts = Object.keys(files).filter((name) => name.endsWith('.svg'));
   expect(charts.length).toBeGreaterThan(0);
   for (const name of charts) expect(files[name]).toMatch(/^<svg[^>]* xmlns=/);
@@ -264,7 +294,7 @@ describe('a list', () => {
     expect(result.verdict[0]).toMatch(
       /^Only --min-isr 1 met all limits\. Leader killed\..* With --min-isr 2: no ticket for 5\.2 s, 8,551 failed/,
     );
-    for (const text of [terminalLoadReport(result), resultCsv(result), junitReport(result)])
+    for (const text of [terminalReport(run), JSON.stringify(resultRows(result)), junitReport(result)])
       expect(text).toMatch(/8,?551/);
   });
 
@@ -386,7 +416,7 @@ describe('L20 load compare', () => {
     ['passes unchanged code', {}, 0],
     ['fails for 20 ms more in one stage', { paymentMs: 20 }, 99],
     ['fails for half as much CPU time again', { cpuMs: 4 }, 99],
-  ])('%s in at least 19 of 20 comparisons', (_, change, exitCode) => {
+  ])('%s in at least 19 of 20 comparisons', { tags: 'long' }, (_, change, exitCode) => {
     const random = new SeededRandom(1);
     const codes = Array.from(
       { length: 100 },

@@ -1,27 +1,13 @@
-/** The tables of a report in their order. The terminal, Markdown and HTML only lay them out. Pure. */
+/** The report of a load test, and its tables in their order. Pure. */
 import type { BuyerCounts, Times } from '../../engine/run-folder/sale-facts.ts';
-import { largestStages } from '../../engine/statistics/hints.ts';
 import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
-import { stageTable } from '../stage-charts.ts';
-import type { Table } from '../tables.ts';
+import { hasRows, type Report, type Section, type Table } from '../report.ts';
 import { rowOf, type ValueRow } from './comparison.ts';
 import { rehearsalFacts, rehearsalSections } from './rehearsal.ts';
-import type { LoadResult } from './result.ts';
+import { type LoadResult, markOf } from './result.ts';
+import { largestStages, stageTable } from './stages.ts';
 import type { TestResult } from './test-result.ts';
 import { foundText, requirementText } from './verdict.ts';
-
-export interface Section {
-  readonly title: string;
-  /** How to read the table. The terminal leaves it out. */
-  readonly guide: string;
-  readonly table: Table;
-  /** What follows from the table by arithmetic. */
-  readonly notes?: readonly string[];
-  /** `figures` and `stages` are drawn in HTML. `text` has a last column of sentences. */
-  readonly style?: 'figures' | 'stages' | 'text';
-  /** It is about single processes, so a page folds it away. */
-  readonly isFolded?: boolean;
-}
 
 export type Fact = readonly [label: string, value: string, remark: string];
 
@@ -29,13 +15,16 @@ const TWO_TIMES = 'Of two times in a cell, the first is typical, and the second 
 const CPU = 'CPU is the time per accepted order, and the part of a core in the busiest three seconds.';
 const MAX_LISTED_PARTITIONS = 4;
 
-const hasRows = ({ table }: Section): boolean => table.length > 1;
 const time = (ms: number | null | undefined): string => (typeof ms === 'number' ? formatMs(ms) : '–');
 const percent = (share: number | null | undefined): string => (typeof share === 'number' ? formatPercent(share) : '–');
 const times = (both: Times | null): string => (both ? `${formatMs(both.typicalMs)} / ${formatMs(both.slowMs)}` : '–');
 
 /** `maxRows` limits the tables that can have thousands of rows. */
-export function sectionsOf(result: LoadResult, maxRows: number): Section[] {
+export function loadReport(result: LoadResult, maxRows = 24): Report {
+  return { ...result, mark: markOf(result), sections: sectionsOf(result, maxRows) };
+}
+
+function sectionsOf(result: LoadResult, maxRows: number): Section[] {
   const { comparison, tests } = result;
   if (comparison) return rowSections('value', comparison.values).filter(hasRows);
   const repeats = tests.map((test) => ({ value: String(test.repeat), ...rowOf([test]) }));

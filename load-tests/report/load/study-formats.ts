@@ -1,16 +1,28 @@
 /** A study for a terminal, and as Markdown, CSV and JUnit XML. Each composes the format of its questions. */
 import { terminalLines, terminalText } from '@seatlog/runtime';
 import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
-import { markdownCode, markdownText, paragraphs } from '../tables.ts';
-import { csvOfRows, junitSuites, resultRows } from './data.ts';
-import { loadResultOf, markOf } from './result.ts';
+import {
+  markdownCode,
+  markdownLayout,
+  markdownText,
+  markdownYaml,
+  paragraphs,
+  type TerminalLayout,
+  terminalLayout,
+  verdictText,
+} from '../text.ts';
+import { junitSuites, resultRows } from './data.ts';
+import { type LoadResult, loadResultOf, markOf } from './result.ts';
 import type { QuestionResult, StudyResult } from './study-result.ts';
-import { markdownLoadReport, type TerminalLayout, terminalLoadReport, verdictText } from './text.ts';
+import { loadReport } from './sections.ts';
 
 const NOT_REACHED = 'The study has not reached this question.';
 
 const markOfQuestion = ({ result }: QuestionResult): string => (result ? markOf(result) : '!');
 const answerOf = ({ result }: QuestionResult): string => result?.verdict[0] ?? NOT_REACHED;
+
+export const terminalLoadReport = (result: LoadResult, layout?: TerminalLayout): string =>
+  terminalLayout(loadReport(result), layout);
 
 export function terminalStudyReport(
   { question, questions }: StudyResult,
@@ -33,17 +45,15 @@ export function markdownStudyReport({ question, questions, command, file }: Stud
     (one) => `- ${markOfQuestion(one)} **${markdownText(one.question)}** ${markdownText(answerOf(one))}`,
   );
   const details = questions.flatMap((one) =>
-    one.result ? [`## ${markdownText(one.question)}`, markdownLoadReport(one.result, 3).trim()] : [],
+    one.result ? [`## ${markdownText(one.question)}`, markdownLayout(loadReport(one.result), 3).trim()] : [],
   );
-  const study = ['## The study', `\`\`\`\`yaml\n${terminalLines(file).trimEnd()}\n\`\`\`\``];
+  const study = ['## The study', markdownYaml(file)];
   return `${paragraphs(`# ${markdownText(question)}`, answers.join('\n'), markdownCode(command), ...details, ...study)}\n`;
 }
 
-export function studyCsv({ questions }: StudyResult): string {
-  return csvOfRows(
-    questions.flatMap(({ name, result }) =>
-      (result ? resultRows(result) : []).map((row) => ({ question: name, ...row })),
-    ),
+export function studyRows({ questions }: StudyResult): Record<string, unknown>[] {
+  return questions.flatMap(({ name, result }) =>
+    (result ? resultRows(result) : []).map((row) => ({ question: name, ...row })),
   );
 }
 

@@ -1,13 +1,12 @@
-/** `seatlog load compare` for lists and studies: compares each value of each question with its namesake. Pure. */
+/** `seatlog load compare` for lists, matrices and studies: compares each value of each question with its namesake. Pure. */
 import { CommandError, terminalText } from '@seatlog/runtime';
 import type { Run } from '../../engine/run-folder/attempt.ts';
 import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
 import { ExitCode, worstExitCode } from '../../engine/runner/exit-code.ts';
 import { isComplete } from '../../engine/statistics/compare-values.ts';
-import { paragraphs } from '../tables.ts';
-import { compareLoads, type LoadComparison, terminalLoadComparison } from './gate.ts';
+import { paragraphs, verdictText } from '../text.ts';
+import { compareLoads, type LoadComparison, markOf, terminalLoadComparison } from './gate.ts';
 import { flagsOf } from './test-result.ts';
-import { verdictText } from './text.ts';
 
 export interface StudyComparison {
   readonly ok: boolean;
@@ -40,8 +39,7 @@ export function compareStudies(
   tolerance?: number,
 ): LoadComparison | StudyComparison {
   const [earlier, later] = [partsOf(before), partsOf(after)];
-  const isLab = [before, after].some(({ plan }) => plan.load === undefined);
-  if (isLab || (earlier.has('') && later.has(''))) return compareLoads(before, after, tolerance);
+  if (earlier.has('') && later.has('')) return compareLoads(before, after, tolerance);
   if (new Set(earlier.keys()).isDisjointFrom(later))
     throw new CommandError(`${before.plan.run} and ${after.plan.run} have no question or value in common.`);
   const parts = [...new Set([...later.keys(), ...earlier.keys()])].map((name) => {
@@ -60,8 +58,7 @@ export function terminalStudyComparison(result: LoadComparison | StudyComparison
   if (!('parts' in result)) return terminalLoadComparison(result, isResultLast);
   const answers = result.parts.map(({ name, comparison }) => {
     const { exitCode = ExitCode.NO_RESULT, verdict = ['Only one side has a result, or neither.'] } = comparison ?? {};
-    const mark = exitCode === ExitCode.OK ? '✓' : exitCode === ExitCode.NO_RESULT ? '?' : '✗';
-    return verdictText(mark, [terminalText(`${name}: ${verdict[0]}`)]);
+    return verdictText(markOf({ exitCode }), [terminalText(`${name}: ${verdict[0]}`)]);
   });
   const details = result.parts.flatMap(({ name, comparison }) =>
     comparison ? `== ${terminalText(name)}\n${terminalLoadComparison(comparison)}` : [],

@@ -20,7 +20,6 @@ import {
   runLab,
   simulatedIn,
   STUDY_FILE,
-  summarizeRun,
   terminalReport,
   unknownName,
   worstExitCode,
@@ -169,7 +168,7 @@ async function execute(
   });
   const results = folder.read();
   const layout = { footer: `Report: ${reportFile}`, isResultLast: !json && stdout.isTTY === true };
-  if (results.attempts.length > 0) writeText(`\n${terminalReport(summarizeRun(results), layout)}\n`);
+  if (results.attempts.length > 0) writeText(`\n${terminalReport(results, layout)}\n`);
   if (exitCode === ExitCode.INTERRUPTED) writeText(`\nContinue with: ${commandLine('lab resume', [folder.id])}\n`);
   return exitCode;
 }

@@ -11,9 +11,7 @@ import {
   type RunFolder,
   studyJunit,
   studyResultOf,
-  type StudyResult,
-  terminalLoadReport,
-  terminalStudyReport,
+  terminalReport,
 } from '@seatlog/load-tests';
 import type { LoadOptions } from '@seatlog/load-tests/options';
 import type { Context } from '../context.ts';
@@ -51,18 +49,11 @@ export async function printResultAfter(
     // A list can pass although the audit of one value has found damage.
     const hasOneOutcome = !('questions' in measured) && measured.comparison === null;
     const footer = `${hasOneOutcome ? `${outcomeText(measured)}. ` : ''}Report: ${shownPath(report)}`;
-    const text = (isResultLast: boolean): string => terminalResult(result, { footer, isResultLast });
+    const text = (isResultLast: boolean): string => terminalReport(run, { footer, isResultLast });
     printOutcome(context, options, text, resultJson({ ...result, folder: folder.path, report }));
   }
   if (errors.length > 0) throw errors[0];
   return hasResult ? measured.exitCode : null;
-}
-
-export function terminalResult(
-  result: LoadResult | StudyResult,
-  layout?: Parameters<typeof terminalLoadReport>[1],
-): string {
-  return 'questions' in result ? terminalStudyReport(result, layout) : terminalLoadReport(result, layout);
 }
 
 /** A terminal shows the end of the output, so the verdict comes last there. In a file or a pipe, it comes first. */

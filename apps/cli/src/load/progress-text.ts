@@ -9,7 +9,9 @@ export function formatDuration(seconds: number): string {
 /** Turns the name of a cell into the settings that vary. */
 export function cellText(cell: string): string {
   if (cell === 'all') return 'baseline';
-  return cell.replaceAll(/([^=,]+)=([^,]*),?/g, (_, name: string, value: string) => `${name}=${settingText(name, value)} `).trim();
+  return cell
+    .replaceAll(/([^=,]+)=([^,]*),?/g, (_, name: string, value: string) => `${name}=${settingText(name, value)} `)
+    .trim();
 }
 
 export const joined = (parts: readonly (string | false)[]): string => parts.filter((part) => part !== false).join('  ');

@@ -1,16 +1,18 @@
 /** States the results of a run of the lab in words. */
-import type { Fingerprint } from '../engine/machine/fingerprint.ts';
-import { waitingFiguresOf } from '../engine/plan/simulated-waiting.ts';
-import { hasLatency, isSpeed } from '../engine/statistics/attempt-figures.ts';
-import type { Cell, GradeName } from '../engine/statistics/cell.ts';
-import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../engine/statistics/difference.ts';
-import { cellsWithoutEffect } from '../engine/statistics/load-figures.ts';
-import { sum } from '../engine/statistics/sum.ts';
-import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import type { VerdictName } from '../engine/verdict.ts';
+import { isSettingName } from '../../engine/plan/matrix.ts';
+import { settingDefinitions } from '../../engine/plan/settings.ts';
+import { waitingFiguresOf } from '../../engine/plan/simulated-waiting.ts';
+import { hasLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
+import type { Cell, GradeName } from '../../engine/statistics/cell.ts';
+import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../../engine/statistics/difference.ts';
+import { cellsWithoutEffect } from '../../engine/statistics/load-figures.ts';
+import { sum } from '../../engine/statistics/sum.ts';
+import { missedThresholds, type RunSummary } from '../../engine/statistics/summarize-run.ts';
+import type { VerdictName } from '../../engine/verdict.ts';
 import {
   capitalize,
   cellLabel,
+  describeMachine,
   figureLabel,
   formatNumber,
   formatPercent,
@@ -18,13 +20,13 @@ import {
   listOf,
   plural,
   simulatedIn,
-} from './labels.ts';
+} from '../labels.ts';
 
-export interface Headline {
-  /** `damage` is damage that the settings allow, and `unexpected` is any failure. */
-  readonly type: 'clean' | 'damage' | 'unexpected' | 'unknown';
+interface Headline {
   readonly text: string;
   readonly detail: string;
+  /** Whether every record was checked, and nothing happened to any. */
+  readonly isClean?: true;
 }
 
 const DAMAGES = ['lost', 'duplicated', 'reordered'] as const;
@@ -36,29 +38,20 @@ const attemptsOf = (cells: readonly Cell[]) =>
   cells.flatMap(({ attempts }) => attempts).filter(({ status }) => status !== 'failed');
 
 /** A report on a question begins with its answer. If there was damage, that is the answer. */
-export function headline(summary: RunSummary): Headline {
-  const first = plainHeadline(summary);
+export function verdictOf(summary: RunSummary): string[] {
+  const { plan, cells } = summary;
+  const { text, detail, isClean } = verdictHeadline(summary);
   const simulated = simulatedIn(summary);
-  return simulated === null ? first : { ...first, detail: `${first.detail} Simulated: ${simulated}.`.trim() };
-}
-
-function plainHeadline(summary: RunSummary): Headline {
-  const { question, asks, figures } = summary.plan;
-  const verdict = verdictHeadline(summary);
-  const asksForFigure = question !== null && verdict.type === 'clean' && (asks === 'speed' || figures.length > 0);
-  const text = asksForFigure ? answer(summary) : null;
-  return text === null ? verdict : { type: 'clean', text, detail: `${verdict.text} ${verdict.detail}` };
-}
-
-/** Returns the answer if the headline is not already it. */
-export function furtherAnswer(summary: RunSummary): string | null {
-  const text = answer(summary);
-  return text === headline(summary).text ? null : text;
-}
-
-/** Only a comparison of speeds is marked. */
-export function isTooNoisy({ plan, grade }: RunSummary): boolean {
-  return grade.name === 'worthless' && plan.asks === 'speed';
+  const asksForFigure = plan.asks === 'speed' || plan.figures.length > 0;
+  const figure = asksForFigure && (cells.length > 1 || plan.question !== null) ? answer(summary) : null;
+  const isAnswer = figure !== null && isClean && plan.question !== null;
+  return [
+    [isAnswer && figure, text, detail, simulated && `Simulated: ${simulated}.`].filter(Boolean).join(' '),
+    ...(figure === null || isAnswer ? [] : [figure]),
+    ...problems(summary),
+    ...missedThresholds(summary),
+    ...gradeSentences(summary),
+  ];
 }
 
 export function verdictHeadline(summary: RunSummary): Headline {
@@ -69,7 +62,7 @@ export function verdictHeadline(summary: RunSummary): Headline {
   const [untested] = cellsWithoutEffect(summary);
   if (untested !== undefined) {
     const detail = `With ${cellLabel(plan, untested)}, ${untested.attempts[0]?.fault?.noEffect}.`;
-    return { type: 'unknown', text: 'The run is inconclusive, because a fault had no effect.', detail };
+    return { text: 'The run is inconclusive, because a fault had no effect.', detail };
   }
   const checked = DAMAGES.filter((name) => cells.some(({ verdict }) => name in verdict));
   const [damage, ...others] = checked.filter((name) => foundIn(cells, name) > 0);
@@ -80,7 +73,7 @@ export function verdictHeadline(summary: RunSummary): Headline {
       `These settings allow that. It happened in ${affected} of their ${plural(attemptsOf(harmed).length, 'attempt')}.`,
       ...others.map((name) => `In addition, ${damagePhrase(cells, name)}.`),
     ];
-    return { type: 'damage', text: damageSentences(summary, damage), detail: detail.join(' ') };
+    return { text: damageSentences(summary, damage), detail: detail.join(' ') };
   }
   const unknown = cells.filter(
     (cell) => attemptsOf([cell]).length === 0 || checked.some((name) => cell.verdict[name]?.found === null),
@@ -89,17 +82,16 @@ export function verdictHeadline(summary: RunSummary): Headline {
     const detail = `${unknown.length} of ${plural(cells.length, 'cell')} could not be checked, or did not run.`;
     const why = summary.attempts.find(({ status }) => status === 'failed')?.why?.split('\n')[0];
     return {
-      type: 'unknown',
       text: 'The verdict is undecided.',
       detail: why === undefined ? detail : `${detail} ${why}`,
     };
   }
   if (checked.length === 0) {
-    return { type: 'clean', text: 'All checks passed.', detail: `The lab ran ${plural(attempts.length, 'attempt')}.` };
+    return { isClean: true, text: 'All checks passed.', detail: `The lab ran ${plural(attempts.length, 'attempt')}.` };
   }
   const examined = plural(sum(cells.map(({ verdict }) => verdict.lost?.examined ?? 0)), 'record');
   const detail = `The lab checked ${examined} in ${plural(attempts.length, 'attempt')}.`;
-  return { type: 'clean', text: `Nothing was ${listOf(checked, 'or')}.`, detail };
+  return { isClean: true, text: `Nothing was ${listOf(checked, 'or')}.`, detail };
 }
 
 function contradictionHeadline(summary: RunSummary): Headline | null {
@@ -116,17 +108,17 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
   if (damage !== undefined) {
     const affected = unexpected(damage).filter((cell) => foundIn([cell], damage) > 0);
     const text = `${damagePhrase(affected, damage)}, which must not happen.`;
-    return { type: 'unexpected', text, detail: `It should be impossible with ${where(affected)}.` };
+    return { text, detail: `It should be impossible with ${where(affected)}.` };
   }
   const failed = attempts.filter(({ violations }) => violations.length > 0);
   if (failed.length > 0) {
     const text = `A check failed in ${failed.length} of ${plural(attempts.length, 'attempt')}.`;
-    return { type: 'unexpected', text, detail: failed[0]?.violations[0] ?? '' };
+    return { text, detail: failed[0]?.violations[0] ?? '' };
   }
   const missing = DAMAGES.find((name) => unexpected(name).length > 0);
   if (missing === undefined) return null;
   const detail = `${capitalize(missing)} records were expected with ${where(unexpected(missing))}, but there were none.`;
-  return { type: 'unexpected', text: 'A fault did not have the expected effect.', detail };
+  return { text: 'A fault did not have the expected effect.', detail };
 }
 
 function damagePhrase(cells: readonly Cell[], name: VerdictName): string {
@@ -164,7 +156,7 @@ function damageSentences(summary: RunSummary, damage: VerdictName): string {
 }
 
 /** Describes the largest effect of a single setting on the first main figure. null if the run has no figures. */
-export function answer({ plan, cells, mainFigures: [name] }: RunSummary): string | null {
+function answer({ plan, cells, mainFigures: [name] }: RunSummary): string | null {
   if (name === undefined) return null;
   const rows = cells
     .flatMap((cell) => (cell.figures[name] === undefined ? [] : [{ ...cell.figures[name], cell }]))
@@ -196,13 +188,6 @@ export function answer({ plan, cells, mainFigures: [name] }: RunSummary): string
   return `${label}: from ${describe(lowest)} to ${describe(highest)}.${caveat}`;
 }
 
-/** How people read a grade. JSON and CSV have its name. */
-const gradeLabels: Readonly<Record<GradeName, string>> = {
-  quotable: 'quotable',
-  comparable: 'comparable',
-  worthless: 'too noisy to compare',
-};
-
 const gradeMeanings: Readonly<Record<GradeName, string>> = {
   quotable: ', together with the machine.',
   comparable: ': ratios are valid, but absolute numbers hold only for this machine.',
@@ -210,39 +195,30 @@ const gradeMeanings: Readonly<Record<GradeName, string>> = {
 };
 
 /**
- * Only a question about speed gets a grade. For any other, the result is null, unless the report shows times from a
- * noisy machine. `isBrief` omits the meaning of the grade and the remedy.
+ * Only a question about speed gets a grade. Any other has no sentence, unless the report shows times from a noisy
+ * machine. `isBrief` omits the meaning of the grade and the remedy.
  */
-export function gradeSentences(summary: RunSummary, { isBrief = false } = {}): string | null {
+export function gradeSentences(summary: RunSummary, { isBrief = false } = {}): string[] {
   const { plan, grade, mainFigures, timedAttempts } = summary;
   const showsSpeeds = mainFigures.some(isSpeed) || (!isBrief && timedAttempts.length > 0);
   const showsNoise = grade.name === 'worthless' && showsSpeeds;
-  const ofWaiting = waitingFiguresOf(plan);
-  if (plan.asks !== 'speed' && mainFigures.length > 0 && mainFigures.every((name) => ofWaiting.includes(name)))
-    return null;
-  if (plan.asks !== 'speed') return showsNoise ? `Times include noise. ${grade.reason}` : null;
-  const speeds = `Speeds are ${gradeLabels[grade.name]}`;
-  if (isBrief) return `${speeds}. ${grade.reason}`;
+  const isOfWaiting = mainFigures.length > 0 && mainFigures.every((name) => waitingFiguresOf(plan).includes(name));
+  if (plan.asks !== 'speed') return showsNoise && !isOfWaiting ? [`Times include noise. ${grade.reason}`] : [];
+  const speeds = `Speeds are ${grade.name === 'worthless' ? 'too noisy to compare' : grade.name}`;
+  if (isBrief) return [`${speeds}. ${grade.reason}`];
   const meaning = showsNoise ? ', so do not quote them.' : gradeMeanings[grade.name];
-  return `${speeds}${meaning} ${grade.reason} ${grade.remedy ?? ''}`.trim();
+  return [`${speeds}${meaning} ${grade.reason} ${grade.remedy ?? ''}`.trim()];
 }
 
-/** Says what the faults without a loss cannot rule out. null if there were none. */
-function confidenceSentence({ cells }: RunSummary): string | null {
+/** Says what the faults without a loss cannot rule out. */
+function confidenceSentences({ cells }: RunSummary): string[] {
   const clean = cells.filter(({ settings, verdict }) => settings.fault !== 'none' && verdict.lost?.found === 0);
-  if (clean.length === 0) return null;
+  if (clean.length === 0) return [];
   const count = Math.min(...clean.map((cell) => attemptsOf([cell]).length));
   const rate = formatPercent(undetectedFailureRate(count));
-  return `Zero does not mean never: after ${plural(count, 'attempt')} without a loss, up to ${rate} of such faults could still cause one (95 % confidence).`;
-}
-
-export function describeCommit({ commit, changed }: Fingerprint): string {
-  return commit === null ? 'unknown commit' : `commit ${commit.slice(0, 7)}${changed === true ? ' with changes' : ''}`;
-}
-
-export function describeMachine(fingerprint: Fingerprint): string {
-  const { cores, cpu, memoryGiB, system, node } = fingerprint;
-  return `${plural(cores, 'core')} (${cpu}), ${memoryGiB} GiB, ${system}, Node.js ${node}, ${describeCommit(fingerprint)}`;
+  return [
+    `Zero does not mean never: after ${plural(count, 'attempt')} without a loss, up to ${rate} of such faults could still cause one (95 % confidence).`,
+  ];
 }
 
 /** Failed checks and failed attempts. */
@@ -257,9 +233,20 @@ export function problems({ attempts }: RunSummary): readonly string[] {
     : all;
 }
 
-/** What limits the conclusions from a run. */
-export const runNotes = (summary: RunSummary): string[] =>
-  [gradeSentences(summary), confidenceSentence(summary), ...caveats(summary)].filter((note) => note !== null);
+/** What limits the conclusions from a run, and what it takes to repeat it. */
+export function conditionsOf(summary: RunSummary): string[] {
+  const { level, cells, rounds, seed, baseline, fingerprint } = summary.plan;
+  const fixed = Object.entries(cells[0]?.settings ?? {})
+    .filter(([name]) => !isSettingName(name) || settingDefinitions[name].levels.includes(level))
+    .filter(([name, value]) => cells.every(({ settings }) => Reflect.get(settings, name) === value));
+  return [
+    ...confidenceSentences(summary),
+    ...caveats(summary),
+    `${plural(rounds, 'round')} in an order from the seed ${seed}${cells.length > 1 ? `, with the baseline ${baseline}` : ''}.`,
+    `All cells had ${fixed.map(([name, value]) => `${name}=${value}`).join(', ')}.`,
+    `All processes shared ${describeMachine(fingerprint)}.`,
+  ];
+}
 
 /** The notes of the plan, and what is missing from the results. */
 export function caveats({ plan, attempts, timedAttempts }: RunSummary): readonly string[] {

@@ -1,10 +1,13 @@
 /** A kept run is a small copy of a run, next to the page that shows its figures. Pure. */
 import { CommandError } from '@seatlog/runtime';
-import { planFile } from '../engine/plan/plan.ts';
-import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
-import { figureOf } from '../engine/statistics/attempt-figures.ts';
-import { summarizeRun } from '../engine/statistics/summarize-run.ts';
-import { markdownFigures } from './text-reports.ts';
+import { planFile } from '../../engine/plan/plan.ts';
+import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
+import { figureOf } from '../../engine/statistics/attempt-figures.ts';
+import { type RunSummary, summarizeRun } from '../../engine/statistics/summarize-run.ts';
+import { plural, simulatedIn } from '../labels.ts';
+import { markdownBullets, markdownCode, markdownTable, markdownText, paragraphs } from '../text.ts';
+import { damageAndFigureTable } from './sections.ts';
+import { caveats, gradeSentences, problems, verdictHeadline } from './verdict.ts';
 
 export const MAX_KEPT_BYTES = 300_000;
 const KEPT_EXAMPLES = 2;
@@ -47,4 +50,26 @@ export function pageWithFigures(page: string, run: Run): string {
   const figures = `${BEGIN}\n\n${markdownFigures(summarizeRun(run))}\n\n${END}`;
   const markers = new RegExp(`${BEGIN}.*?${END}`, 's');
   return markers.test(page) ? page.replace(markers, () => figures) : `${page}\n${figures}\n`;
+}
+
+/**
+ * What a page in `load-tests/experiments` shows of its run. Its index says what holds for every run. The date and
+ * the commit stay in `plan.json`.
+ */
+export function markdownFigures(summary: RunSummary): string {
+  const { command, fingerprint } = summary.plan;
+  const { text, detail } = verdictHeadline(summary);
+  const simulated = simulatedIn(summary);
+  return paragraphs(
+    markdownCode(command.replace(/^npx /, '')),
+    `**${markdownText(text)}** ${markdownText(detail)}`,
+    markdownTable(damageAndFigureTable(summary)),
+    markdownBullets([
+      ...problems(summary),
+      ...(simulated === null ? [] : [`Simulated: ${simulated}.`]),
+      ...gradeSentences(summary, { isBrief: true }),
+      ...caveats(summary),
+      `Machine: ${plural(fingerprint.cores, 'core')} (${fingerprint.cpu}).`,
+    ]),
+  );
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { NEVER_MS } from '../../engine/statistics/numbers.ts';
-import { syntheticList } from '../../engine/testing/synthetic-run.ts';
+import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
+import { NEVER_MS } from '../engine/statistics/numbers.ts';
+import { syntheticList } from '../engine/testing/synthetic-run.ts';
 import { htmlLoadReport, htmlStudyReport } from './html.ts';
-import { loadResultOf } from './result.ts';
+import { loadResultOf } from './load/result.ts';
 
 /** In second 4, seven buyers fail and two are lost if there is one worker. */
 function saleOf(workers: number, length = 10): Partial<Attempt> {

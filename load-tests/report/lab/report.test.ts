@@ -1,41 +1,49 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
-import { type RunSummary, summarizeRun } from '../engine/statistics/summarize-run.ts';
-import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../engine/testing/synthetic-run.ts';
-import { compareRuns, terminalComparison } from './compare-runs.ts';
-import { htmlReport } from './html-report.ts';
+import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
+import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
+import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
+import { htmlLabReport } from '../html.ts';
+import { compareStudies, terminalStudyComparison } from '../load/study-gate.ts';
+import { renderReport, terminalReport } from '../render-report.ts';
+import { markdownLayout } from '../text.ts';
 import { keptFiles, MAX_KEPT_BYTES, pageWithFigures } from './kept-run.ts';
-import { renderComparison, renderReport } from './render-report.ts';
-import { headline } from './sentences.ts';
-import { markdownFigures, markdownReport, terminalReport } from './text-reports.ts';
+import { labReport } from './sections.ts';
 
 const matrix = { acks: ['all', '1'], fault: ['none', 'kill-leader'] };
 const large = runWithAllCharts([1, 3, 6, 12, 48]);
 
+function headlineOf(run: Run): string {
+  const { mark, verdict } = labReport(summarizeRun(run));
+  return `${mark} ${verdict[0]}`;
+}
+
 describe('the headline', () => {
   it.each<[Partial<Attempt>, string]>([
-    [{}, 'p50 latency: 2 ms.'],
+    [{}, '✓ p50 latency: 2 ms.'],
     [
       { verdict: { lost: outcome(4, 'possible') } },
-      '20 acknowledged records were lost with acks=1, and none with acks=all.',
+      '! 20 acknowledged records were lost with acks=1, and none with acks=all.',
     ],
-    [{ verdict: { lost: outcome(4) } }, '20 acknowledged records were lost, which must not happen.'],
-    [{ verdict: { lost: outcome(0, 'certain') } }, 'A fault did not have the expected effect.'],
-    [{ verdict: { lost: outcome(null) } }, 'The verdict is undecided.'],
-    [{ status: 'failed', verdict: {} }, 'The verdict is undecided.'],
-    [{ violations: ['The replicas differ.'] }, 'A check failed in 5 of 25 attempts.'],
-  ])('of %j is: %s', (result, text) => {
+    [{ verdict: { lost: outcome(4) } }, '✗ 20 acknowledged records were lost, which must not happen.'],
+    [{ verdict: { lost: outcome(0, 'certain') } }, '✗ A fault did not have the expected effect.'],
+    [{ verdict: { lost: outcome(null) } }, '! The verdict is undecided.'],
+    [{ status: 'failed', verdict: {} }, '! The verdict is undecided.'],
+    [{ violations: ['The replicas differ.'] }, '✗ A check failed in 5 of 25 attempts.'],
+  ])('of %j begins with: %s', (result, text) => {
     const run = syntheticRun(matrix, ({ acks, fault }) => (acks === '1' && fault !== 'none' ? result : {}));
-    expect(headline(summarizeRun(run)).text).toBe(text);
+    expect(headlineOf(run).slice(0, text.length)).toBe(text);
   });
 
   it('L8 answers a question about speed with the largest difference', () => {
-    const run = syntheticRun(matrix, ({ acks }) => withLatency(acks === '1' ? 1.5 : 4));
-    expect(headline(summarizeRun(run))).toMatchObject({
-      text: 'p50 latency: 1.5 ms with acks=1, against 4 ms with acks=all.',
-      detail: expect.stringContaining('Nothing was lost, duplicated or reordered.'),
-    });
+    expect(headlineOf(syntheticRun(matrix, ({ acks }) => withLatency(acks === '1' ? 1.5 : 4)))).toContain(
+      'p50 latency: 1.5 ms with acks=1, against 4 ms with acks=all. Nothing was lost, duplicated or reordered.',
+    );
+  });
+
+  it('is marked as failed after a missed threshold', () => {
+    const run = syntheticRun(matrix);
+    expect(headlineOf({ ...run, plan: { ...run.plan, thresholds: { p50Ms: 1 } } })).toMatch(/^✗/);
   });
 });
 
@@ -43,32 +51,25 @@ it('keeps the text of users from becoming markup or a formula', async () => {
   const run = syntheticRun({ 'broker.broker.rack': ['=1+1', 'a|b'] }, () => ({}));
   const summary = summarizeRun({ ...run, plan: { ...run.plan, question: 'Q<i>\n# b \x1b[31m' } });
   const markdown = (await renderReport(summary, 'md'))['report.md'];
-  expect(markdown).toContain(String.raw`# Q&lt;i>\\n# b \\x1b[31m`);
+  expect(markdown).toContain(String.raw`Question: Q&lt;i>\\n# b \\x1b[31m`);
   expect(markdown).toContain(String.raw`| a\|b |`);
   expect((await renderReport(summary, 'csv'))['cells.csv']).toContain(",'=1+1,");
 });
 
 describe('the HTML report', () => {
   it('has all charts for 30 cells in 300 kB, without warnings of the chart library', () => {
-    const page = htmlReport(summarizeRun(large)).markup;
-    const titles = [...page.matchAll(/<h2>(.*?)<\/h2>/g)].map(([, title]) => title);
-    expect(titles).toEqual(
-      expect.arrayContaining([
-        'What happened to the records',
-        'p99 latency',
-        'Latency by quantile',
-        'Second by second',
-        'Latency as the rate increases',
-        'CPU time by process',
-      ]),
-    );
+    const { markup: page, charts = [] } = htmlLabReport(summarizeRun(large));
+    const titles = charts.map(({ title }) => title);
+    expect(titles.slice(0, 2)).toEqual(['p50 latency', 'p99 latency']);
+    expect(titles.filter((title) => title.startsWith('Timeline of'))).toHaveLength(6);
+    expect(page).toMatch(/What happened to the records.*CPU time by process.*Steps of the capacity/s);
     expect(page).toMatch(/Lost: \d+\. No leader for [\d.]+ s\. ISR: 3 → 2 → 3\./);
     expect(page.match(/⚠|NaN|undefined|Infinity/g)).toBeNull();
     expect(Buffer.byteLength(page)).toBeLessThan(300_000);
   });
 
   it('escapes texts, and works before the first attempt', () => {
-    const page = htmlReport(
+    const page = htmlLabReport(
       summarizeRun({ ...large, attempts: [], plan: { ...large.plan, question: '<script>' } }),
     ).markup;
     expect(page).not.toContain('<script>');
@@ -83,12 +84,15 @@ it.each(['html', 'md', 'csv'] as const)('shows the speeds of a worthless run in 
   expect(await render(true)).toContain('7.77');
 });
 
-const htmlPage = (summary: RunSummary): string => htmlReport(summary).markup;
-
-describe.each([terminalReport, markdownReport, markdownFigures, htmlPage])('%o of a noisy run', (render) => {
+describe.each<[string, (run: Run) => string]>([
+  ['the terminal', (run) => terminalReport(run)],
+  ['Markdown', (run) => markdownLayout(labReport(summarizeRun(run)))],
+  ['a kept page', (run) => pageWithFigures('', run)],
+  ['HTML', (run) => htmlLabReport(summarizeRun(run)).markup],
+])('%s of a noisy run', (_, render) => {
   const run = syntheticRun(matrix, () => ({ ...disturbed, ...withLatency(7.77) }));
   const report = (plan: Partial<Run['plan']>) =>
-    render(summarizeRun({ ...run, plan: { ...run.plan, ...plan } })).replace(/<style>.*<\/style>/s, '');
+    render({ ...run, plan: { ...run.plan, ...plan } }).replace(/<style>.*<\/style>/s, '');
 
   it('calls speeds too noisy to compare', () => {
     expect(report({ asks: 'speed' })).toContain('Speeds are too noisy to compare');
@@ -110,38 +114,28 @@ it('quotes the names of cells in CSV, and leaves unknown verdicts empty', async 
   expect(files['cells.csv']).toContain('\r\n2030-01-01-example,"acks=1,fault=none",1,none,quotable,5,,0,');
 });
 
-describe('a comparison', () => {
+describe('L20 a comparison of two runs', () => {
   const before = syntheticRun(matrix);
-  const slower = (fingerprint: Partial<Run['plan']['fingerprint']>): Run => {
-    const run = syntheticRun({ acks: ['1', '0'] }, () => withLatency(3));
-    return { ...run, plan: { ...run.plan, fingerprint: { ...run.plan.fingerprint, ...fingerprint } } };
-  };
-
-  it('of a run with itself shows no difference', () => {
-    const words = compareRuns(large, large).after.cells.flatMap(({ figures }) =>
-      Object.values(figures).map(({ word }) => word),
+  const withAcks1 = (attempt: Partial<Attempt>) =>
+    compareStudies(
+      before,
+      syntheticRun(matrix, ({ acks }) => (acks === '1' ? attempt : {})),
     );
-    expect(new Set(words)).toEqual(new Set(['no difference shown']));
-  });
 
-  it('matches cells by their settings, and names both commits', async () => {
-    const comparison = compareRuns(before, slower({ commit: 'bbbbbbb2' }));
-    expect(comparison.after.cells.map(({ cell }) => cell)).toEqual(['acks=1']);
-    for (const text of [terminalComparison(comparison), await renderComparison(comparison)]) {
-      expect(text).toMatch(/commit aaaaaaa.*commit bbbbbbb.*higher ×1\.5/s);
-    }
-  });
-
-  it('compares speeds of different machines only on request', () => {
-    const other = slower({ cpu: 'Other CPU' });
-    expect(terminalComparison(compareRuns(before, other))).toMatch(
-      /Speeds were not compared.*the CPUs differ.*--anyway/s,
-    );
-    expect(compareRuns(before, other, { anyway: true }).after.mainFigures).toContain('p50Ms');
+  it.each<[string, Partial<Attempt>, number, RegExp]>([
+    ['no change', {}, 0, /no figure was found worse/],
+    ['a millisecond more', withLatency(3), 99, /--acks 1 --fault none: .* p50 latency from 2 ms to 3 ms/],
+    ['a loss that must not happen', { verdict: { lost: outcome(4) } }, 1, /4 records were lost/],
+    ['a loss that the settings allow', { verdict: { lost: outcome(4, 'possible') } }, 0, /lost +0 +20/],
+    ['another rate', { rate: 500, ...withLatency(3) }, 2, /rate 1000 → 500/],
+    ['only noisy attempts', { ...disturbed, ...withLatency(3) }, 2, /Undecided.*Other programs used 45 %/s],
+  ])('with %s', (_, attempt, exitCode, text) => {
+    const comparison = withAcks1(attempt);
+    expect([comparison.exitCode, terminalStudyComparison(comparison)]).toEqual([exitCode, expect.stringMatching(text)]);
   });
 
   it('rejects runs without a common cell', () => {
-    expect(() => compareRuns(before, syntheticRun({ acks: ['0'] }))).toThrow('no cell with the same settings');
+    expect(() => compareStudies(before, syntheticRun({ acks: ['0', '1'] }))).toThrow('no question or value in common');
   });
 });
 

@@ -1,8 +1,8 @@
 /** The way of an order as two waterfalls: each bar begins where the one above it ends. */
 import type { OrderStage } from '@seatlog/contracts';
-import { sum } from '../engine/statistics/sum.ts';
-import { formatValue } from './labels.ts';
-import type { Table } from './tables.ts';
+import { sum } from '../../engine/statistics/sum.ts';
+import { formatMs } from '../labels.ts';
+import type { Table } from '../report.ts';
 
 const COLUMNS = { typicalMs: 'typical order', slowMs: 'slowest 5 %' } as const;
 const TEXT_WIDTH = 16;
@@ -14,15 +14,15 @@ export function waterfalls(stages: readonly OrderStage[]) {
     const total = sum(times) || 1;
     const bars = times.map((ms, index) => ({
       name: stages[index]?.name,
-      time: formatValue('Ms', ms),
+      time: formatMs(ms),
       from: sum(times.slice(0, index)) / total,
       width: ms / total,
     }));
-    return { title: COLUMNS[column], total: formatValue('Ms', sum(times)), bars };
+    return { title: COLUMNS[column], total: formatMs(sum(times)), bars };
   });
 }
 
-export function stageTable(stages: readonly OrderStage[] = []): Table {
+export function stageTable(stages: readonly OrderStage[]): Table {
   const columns = waterfalls(stages);
   const rows = stages.map(({ name }, index) => [
     name,
@@ -35,4 +35,16 @@ export function stageTable(stages: readonly OrderStage[] = []): Table {
   ]);
   const header = ['phase', ...columns.map(({ title }) => title)];
   return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
+}
+
+/** Returns a sentence for the typical order, and one for the slowest ones. It is about the way to the ticket. */
+export function largestStages(all: readonly OrderStage[]): string[] {
+  const stages = all.filter(({ id }) => id !== 'capture');
+  const orders = { typicalMs: 'a typical order', slowMs: 'the slowest 5 %' } as const;
+  return (['typicalMs', 'slowMs'] as const).flatMap((column) => {
+    const [largest] = stages.toSorted((a, b) => b[column] - a[column]);
+    if (largest === undefined) return [];
+    const total = sum(stages.map((stage) => stage[column]));
+    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} to the ticket.`;
+  });
 }

@@ -1,10 +1,10 @@
 /** A chart over the time of a test. Pointing at a moment shows its figures, which needs only CSS. */
 import * as Plot from '@observablehq/plot';
-import { sum } from '../../engine/statistics/sum.ts';
-import { formatMs, formatNumber } from '../labels.ts';
-import { html, type Markup } from '../markup.ts';
-import { colour, formatTick, glyph, legend, lines, plot, WIDTH } from '../plot.ts';
-import type { Second, TestResult } from './test-result.ts';
+import { sum } from '../engine/statistics/sum.ts';
+import { formatMs, formatNumber } from './labels.ts';
+import { html, type Markup } from './markup.ts';
+import { colour, figure, formatTick, glyph, legend, lines, plot, WIDTH } from './plot.ts';
+import type { Second, TestResult } from './load/test-result.ts';
 
 const MAX_MOMENTS = 120;
 /** In the units of the chart. The rows above its frame hold the labels of the faults, and the marked seconds. */
@@ -78,10 +78,9 @@ export function timeChart(chart: TimeChart): Markup {
     return html`<div tabindex="-1"><p class="${moment < moments / 2 && 'right'}">${from} to ${to} s${figures}${faults}</p></div>`;
   });
   const percent = (margin: number): string => `${((100 * margin) / WIDTH).toFixed(1)}%`;
-  return html`<figure><figcaption><b>${chart.title}</b>${legend(series.map(({ name }) => name))}</figcaption>
-    <div class="pointable">${pictureOf(chart, series, moments * size, size)}
-    <div class="moments" style="inset:0 ${percent(FRAME.right)} 0 ${percent(FRAME.left)}">${columns}</div></div>
-    <small>${chart.note}</small></figure>`;
+  const picture = html`<div class="pointable">${pictureOf(chart, series, moments * size, size)}
+    <div class="moments" style="inset:0 ${percent(FRAME.right)} 0 ${percent(FRAME.left)}">${columns}</div></div>`;
+  return figure(html`<b>${chart.title}</b>${legend(series.map(({ name }) => name))}`, picture, chart.note);
 }
 
 function pictureOf(chart: TimeChart, series: readonly Series[], end: number, size: number): Markup {
