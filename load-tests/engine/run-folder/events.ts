@@ -1,6 +1,6 @@
 /** The lines of `events.jsonl`, the only source of live updates for the terminal and the console. */
 import type { PlannedAttempt } from '../plan/plan.ts';
-import type { Attempt, NoiseSign, SeriesPoint } from './attempt.ts';
+import type { Attempt, SeriesPoint } from './attempt.ts';
 
 export type LabEventBody =
   /** The first event of a run, and of each `resume`. SIGINT to `pid` interrupts the run. */
@@ -22,7 +22,6 @@ export type LabEventBody =
   | { readonly type: 'fault'; readonly number: number; readonly message: string }
   /** Anything else that takes time: the start of processes, a capacity step, a step of a replay. */
   | { readonly type: 'progress'; readonly message: string; readonly phase?: SalePhase }
-  | { readonly type: 'noise'; readonly number: number; readonly signs: readonly NoiseSign[]; readonly why: string }
   | ({
       readonly type: 'attempt-ended';
       readonly ratePerSecond: number;

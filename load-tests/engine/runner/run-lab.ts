@@ -206,13 +206,12 @@ class Runner {
   }
 
   #record(attempt: Attempt): void {
-    const { number, round, cell, twin, status, why, signs, verdict, violations, seconds } = attempt;
+    const { number, round, cell, twin, status, why, verdict, violations, seconds } = attempt;
     this.#folder.writeAttempt(attempt);
     this.#attempts.push(attempt);
     const isUnexpected = status === 'failed' || violations.length > 0 || !Object.values(verdict).every(isAsExpected);
     const [logs, keptLogs] = this.#logFolders(attempt);
     if (isUnexpected && existsSync(logs)) cpSync(logs, keptLogs, { recursive: true });
-    if (status === 'noisy') this.#emit({ type: 'noise', number, signs, why: why ?? '' });
     this.#emit({
       type: 'attempt-ended',
       number,

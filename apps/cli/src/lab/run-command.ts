@@ -18,7 +18,6 @@ import {
   readExperiment,
   RunFolder,
   runLab,
-  simulatedIn,
   STUDY_FILE,
   terminalReport,
   unknownName,
@@ -28,7 +27,7 @@ import { CommandError } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { shownPath } from '../load/print-result.ts';
-import { LiveView } from './live-view.ts';
+import { liveView } from './live-view.ts';
 import { dryRunText, planText } from './plan-text.ts';
 import { addMatrixOptions } from './run-options.ts';
 
@@ -152,22 +151,18 @@ async function execute(
   const writeText = json ? (text: string) => stderr.write(text) : write;
   writeText(`${planText(folder.plan())}\n`);
   const reportFile = shownPath(join(folder.path, 'report.html'));
-  const view = new LiveView(
-    writeText,
-    reportFile,
-    !json && stdout.isTTY ? () => process.stdout.columns : null,
-    simulatedIn(folder.read()) !== null,
-  );
+  const isTerminal = !json && stdout.isTTY === true;
+  const show = liveView(writeText, reportFile, isTerminal);
   const exitCode = await runLab(folder, {
     signal,
     mixed,
     onEvent(event) {
       if (json) write(`${JSON.stringify(event)}\n`);
-      view.onEvent(event);
+      show(event);
     },
   });
   const results = folder.read();
-  const layout = { footer: `Report: ${reportFile}`, isResultLast: !json && stdout.isTTY === true };
+  const layout = { footer: `Report: ${reportFile}`, isResultLast: isTerminal };
   if (results.attempts.length > 0) writeText(`\n${terminalReport(results, layout)}\n`);
   if (exitCode === ExitCode.INTERRUPTED) writeText(`\nContinue with: ${commandLine('lab resume', [folder.id])}\n`);
   return exitCode;
