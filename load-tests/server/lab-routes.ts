@@ -6,12 +6,14 @@ import { renderReport } from '../report/render-report.ts';
 import { listRuns, type RunFolder } from '../engine/run-folder/run-folder.ts';
 import { describeCatalogue } from './describe-catalogue.ts';
 import { describePlan, describeRun } from './describe-run.ts';
-import { MATRIX_FILE, planRequest } from './plan-request.ts';
+import { planRequest } from './plan-request.ts';
 import { RunLauncher, type Suspendable } from './run-launcher.ts';
 
 const MAX_LISTED_RUNS = 30;
 
-const matrixSchema = z.record(z.string(), z.unknown());
+/** Only what a command line can say, so that the command in the report repeats the run. */
+const value = z.union([z.string(), z.number()]);
+const matrixSchema = z.record(z.string(), z.union([value, z.array(value)]));
 const startQuerySchema = z.object({ experiment: z.string().optional(), dryRun: z.stringbool().default(false) });
 
 type RunRequest = FastifyRequest<{ Params: { id: string } }>;
@@ -29,10 +31,9 @@ export function addLabRoutes(routes: FastifyInstance, demo: Suspendable | null =
   );
   routes.post('/lab/runs', ({ body, query }, reply) => {
     const { experiment, dryRun } = startQuerySchema.parse(query);
-    const { plan, questions, matrix } = planRequest(experiment, matrixSchema.parse(body));
+    const { plan, questions } = planRequest(experiment, matrixSchema.parse(body));
     if (dryRun) return describePlan(plan);
     const folder = launcher.start(plan, questions);
-    if (matrix !== undefined) folder.write(MATRIX_FILE, JSON.stringify(matrix));
     return reply.code(201).send(describePlan(folder.plan()));
   });
   routes.get('/lab/runs/:id', ({ params }: RunRequest) => {

@@ -9,8 +9,6 @@ import { NO_STUDY, planStudy } from '../study/plan-study.ts';
 import { listStudies, type Study } from '../study/study-file.ts';
 import { ControlError } from './control-server.ts';
 
-export const MATRIX_FILE = 'matrix.json';
-
 /** None of them names a file or an address, because a request must not reach beyond the temporary shop. */
 export const SALE_SETTINGS = (Object.keys(LOAD_OPTIONS) as OptionName[]).filter(
   (name) => isSettingName(name) && LOAD_OPTIONS[name].value !== undefined,
@@ -19,8 +17,6 @@ export const SALE_SETTINGS = (Object.keys(LOAD_OPTIONS) as OptionName[]).filter(
 export interface PlannedRequest {
   readonly plan: Plan;
   readonly questions?: readonly Plan[];
-  /** Only of a run of the lab. */
-  readonly matrix?: object;
 }
 
 export function planRequest(experiment: string | undefined, overrides: Record<string, unknown>): PlannedRequest {
@@ -53,16 +49,7 @@ function planLab(experiment: string | undefined, overrides: Record<string, unkno
   if (experiment !== undefined && file === undefined)
     throw new ControlError(404, `There is no experiment ${experiment}.`);
   const parsed = parseMatrix(file?.matrix ?? {}, overrides);
-  const matrix = {
-    ...file?.matrix,
-    ...overrides,
-    ...(file?.matrix['baseline'] !== undefined && { baseline: parsed.baseline }),
-  };
-  // Maps such as `thresholds` can only be written in a file. The run folder has a copy.
-  const needsFile = Object.values(overrides)
-    .flat()
-    .some((value) => typeof value === 'object');
   const flags = Object.entries(overrides).flatMap(([name, value]) => [`--${name}`, String(value)]);
-  const args = needsFile ? [MATRIX_FILE] : [...(experiment === undefined ? [] : [experiment]), ...flags];
-  return { matrix, plan: planRun(parsed, { name: experiment ?? parsed.level, command: commandLine('lab run', args) }) };
+  const command = commandLine('lab run', experiment === undefined ? flags : [experiment, ...flags]);
+  return { plan: planRun(parsed, { name: experiment ?? parsed.level, command }) };
 }

@@ -27,7 +27,7 @@ import {
   type Threshold,
 } from '../engine/plan/load-plan.ts';
 import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
-import { type Plan, settingsOfCells } from '../engine/plan/plan.ts';
+import type { Plan } from '../engine/plan/plan.ts';
 import {
   MAX_OFFERED_RATE,
   type SettingDefinition,
@@ -35,7 +35,6 @@ import {
   type Settings,
 } from '../engine/plan/settings.ts';
 import { loadReaders } from '../engine/statistics/load-figures.ts';
-import { sum } from '../engine/statistics/sum.ts';
 import { thresholdNames } from '../lab.ts';
 import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
 import { LOAD_FIGURES } from '../report/load/test-result.ts';
@@ -96,15 +95,8 @@ export function planLoad(
     throw new OperationError('--min-isr needs three brokers', 'remove --brokers 1');
   if (Math.round(Number(planned.rate) * planned.seconds) === 0)
     throw new OperationError('no buyer would arrive', 'use a higher rate or a longer test');
-  // An experiment measures its baseline twice per round. A load test has exactly its repeats.
-  const order = plan.order
-    .filter(({ twin }) => !twin)
-    .map((attempt, index) => ({ ...attempt, place: (index % plan.cells.length) + 1 }));
-  // They describe the temporary shop.
-  const notes = load.target === undefined ? plan.notes : [];
-  const all = settingsOfCells(plan);
-  const estimatedSeconds = Math.round(plan.rounds * sum(all.map((one) => ticketingLevel().estimateSeconds(one, all))));
-  return { ...plan, order, notes, estimatedSeconds, load };
+  // The notes describe the temporary shop.
+  return { ...plan, notes: load.target === undefined ? plan.notes : [], load };
 }
 
 /** A list of modes is the experiment "With and without the log". The database stalls, unless it is slow instead. */

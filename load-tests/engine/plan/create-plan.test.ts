@@ -2,10 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
 import { planRun } from '../../lab.ts';
-import { listExperiments, parseMatrixFile } from './experiments.ts';
+import { listExperiments } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';
 import { defaultSettings } from './settings.ts';
+import { parseYaml } from './yaml-file.ts';
 
+const parseMatrixFile = (text: string, file: string): unknown => parseYaml(text, file).document.toJS();
 const plan = (matrix: object) => planRun(parseMatrix({ seed: 1, ...matrix }), { name: 'test', command: '' });
 const cellsOf = (matrix: object) => plan(matrix).cells.map(({ cell }) => cell);
 
@@ -69,7 +71,7 @@ describe('a plan', () => {
       retries: 'off',
       'topic.retention.bytes': '9223372036854775807',
     });
-    expect(parseMatrixFile('a: 10.000\nb: [10,000]', 'f')).toEqual({ a: '10.000', b: [10, '000'] });
+    expect(parseMatrixFile('a: 10.000\nb: [10,000]', 'f')).toEqual({ a: '10.000', b: ['10', '000'] });
     expect(() => parseMatrixFile('a: 1\na: 2', 'f')).toThrow('f, line 2: "a" is set twice');
   });
 

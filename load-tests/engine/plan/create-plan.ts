@@ -24,8 +24,10 @@ export function createPlan(matrix: Matrix, level: Level, external: ExternalServi
 
   const isScript = ['drill', 'replay', 'derived'].includes(matrix.level);
   const ofWaiting = waitingFiguresOf({ cells });
-  // Theory is the reference for simulated waiting, so a single round needs no measure of the noise.
-  const hasTwin = !isScript && (matrix.repeats > 1 || (cells.length > 1 && ofWaiting.length === 0));
+  // A load test has exactly its repeats. Theory is the reference for simulated waiting, so a single round of that
+  // needs no measure of the noise.
+  const hasTwin =
+    !isScript && matrix.level !== 'ticketing' && (matrix.repeats > 1 || (cells.length > 1 && ofWaiting.length === 0));
   const ignoresNoise = isScript || ofWaiting.length > 0 || effective.some(({ fault }) => fault !== 'none');
   const round = [...cells, ...(hasTwin ? [baseline] : [])];
   const all = cells.map(({ settings }) => settings);

@@ -2,7 +2,6 @@
 import { readdirSync } from 'node:fs';
 import { join, parse as parsePath } from 'node:path';
 import { CommandError, errorMessage, InputError, readTextFile } from '@seatlog/runtime';
-import { visit } from 'yaml';
 import { parseYaml } from './yaml-file.ts';
 
 const DIRECTORY = join(import.meta.dirname, '..', '..', 'experiments');
@@ -25,7 +24,7 @@ export function listExperiments(): readonly ExperimentFile[] {
 export function readExperiment(file: string): ExperimentFile {
   let content: unknown;
   try {
-    content = parseMatrixFile(readTextFile(file, { maxBytes: MAX_FILE_BYTES }), file);
+    content = parseYaml(readTextFile(file, { maxBytes: MAX_FILE_BYTES }), file).document.toJS();
   } catch (error) {
     throw new CommandError(`Cannot read ${error instanceof InputError ? 'the matrix' : file}: ${errorMessage(error)}`);
   }
@@ -43,20 +42,4 @@ export const runNameOf = (file: string): string => slugOf(parsePath(file).name) 
 export function slugOf(text: string): string {
   const letters = text.replaceAll('ß', 'ss').normalize('NFKD').replaceAll(/\p{M}/gu, '');
   return (letters.match(/\w[\w.-]*/g) ?? []).join('-').slice(0, MAX_NAME_LENGTH);
-}
-
-/** Numbers that may be `10.000` with a separator of thousands, or the end of `[10,000]`. */
-const AMBIGUOUS = /^(?:[+-]?[1-9]\d{0,2}\.\d{3}|0\d\d)$/;
-
-/** A number that YAML would change stays text, so that the parser of its setting decides. */
-export function parseMatrixFile(text: string, file: string): unknown {
-  const { document } = parseYaml(text, file);
-  visit(document, {
-    Scalar(_, scalar) {
-      const { value, source = '' } = scalar;
-      if (typeof value !== 'number') return;
-      if (AMBIGUOUS.test(source) || Math.abs(value) > Number.MAX_SAFE_INTEGER) scalar.value = source;
-    },
-  });
-  return document.toJS();
 }

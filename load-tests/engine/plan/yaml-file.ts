@@ -18,8 +18,9 @@ export function parseYaml(text: string, file: string): YamlFile {
   const invalid = (node: unknown, problem: string, hint = HINT): InputError =>
     new InputError('INVALID_LINE', `${placeOf(node)}: ${problem}`, hint);
   const plain = text.replaceAll(/\p{Zs}/gu, ' ').replaceAll(/[\u200b\u2060]/g, '');
-  // The library's check of unique keys takes quadratic time.
-  const document = parseDocument(plain, { merge: true, uniqueKeys: false, prettyErrors: false, lineCounter });
+  // Values stay text, because YAML would turn `10.000` into 10. The library's check of unique keys takes quadratic time.
+  const options = { schema: 'failsafe', merge: true, uniqueKeys: false, prettyErrors: false, lineCounter };
+  const document = parseDocument(plain, { ...options, customTags: ['null'] });
   const [error] = document.errors;
   if (error !== undefined) {
     const problems: Partial<Record<string, string>> = {

@@ -32,7 +32,7 @@ export interface LabCatalogue {
 }
 
 /**
- * Response to `POST /lab/runs`, whose body is a matrix as in a file. With `?experiment=`, the body overrides settings of
+ * Response to `POST /lab/runs`, whose body maps options to their values. With `?experiment=`, the body overrides settings of
  * a predefined experiment or study. `?dryRun=true` starts nothing.
  */
 export interface LabPlan {
