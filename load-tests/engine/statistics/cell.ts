@@ -17,8 +17,6 @@ export interface Figure {
   readonly low: number;
   readonly high: number;
   readonly repeats: number;
-  /** Probability that the true median is between `low` and `high`. */
-  readonly coverage: number;
   /** One value per attempt. */
   readonly values: readonly number[];
   /** Ratios within rounds. null for the baseline, and with fewer than three rounds. */

@@ -14,7 +14,6 @@ describe('figures', () => {
       median: 3,
       low: 1,
       high: 5,
-      coverage: 0.9375,
       toBaseline: [0.5, 0.5, 0.5],
       word: 'lower',
     });

@@ -125,10 +125,10 @@ class FigureSamples {
     const repeats = values.length;
     if (SHARES_OF_ATTEMPTS.has(this.name)) {
       const share = sum(values) / repeats;
-      return { median: share, low: share, high: share, repeats, coverage: 0, values: [], toBaseline: null };
+      return { median: share, low: share, high: share, repeats, values: [], toBaseline: null };
     }
     const [middle, low, high] = medianAndRange(values);
-    const figure = { median: middle, low, high, repeats, coverage: 1 - 2 / 2 ** repeats, values, toBaseline: null };
+    const figure = { median: middle, low, high, repeats, values, toBaseline: null };
     if (cell === this.#baseline) return { ...figure, word: 'baseline' };
     const ratios = [...this.#references].flatMap(([round, reference]) => {
       const sample = samples.findLast((each) => each.round === round);
@@ -141,7 +141,7 @@ class FigureSamples {
 }
 
 function capacityFigure({ low, high }: Capacity): Figure {
-  return { median: low, low, high: high ?? low, repeats: 1, coverage: 0, values: [], toBaseline: null };
+  return { median: low, low, high: high ?? low, repeats: 1, values: [], toBaseline: null };
 }
 
 function combineVerdicts(attempts: readonly Attempt[]): Cell['verdict'] {

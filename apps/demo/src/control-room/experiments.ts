@@ -13,7 +13,7 @@ const PER_WORKER = 1000 / WORK_MS;
 const BUYERS = 30;
 const DISTANT_BUYERS = 20;
 const ROUND_TRIP_MS = 2 * REPLICA_DISTANCES['two-regions'];
-const PRICE = priceOfAcksAll(DISTANT_BUYERS, REPLICA_DISTANCES['two-regions']);
+const PRICE_MS = priceOfAcksAll(DISTANT_BUYERS, REPLICA_DISTANCES['two-regions']);
 
 /** A step whose figure is `lost` kills the leader. */
 export interface StepPlan extends Pick<ExperimentStep, 'name' | 'figure' | 'expected'> {
@@ -145,9 +145,9 @@ export const EXPERIMENTS: readonly ExperimentPlan[] = [
         change: { acks: 'all' },
         figure: 'added',
         expected: {
-          text: `+${Math.round(PRICE.ms)} ms`,
-          min: PRICE.ms * (1 - TIME_TOLERANCE),
-          max: PRICE.ms * (1 + TIME_TOLERANCE),
+          text: `+${Math.round(PRICE_MS)} ms`,
+          min: PRICE_MS * (1 - TIME_TOLERANCE),
+          max: PRICE_MS * (1 + TIME_TOLERANCE),
         },
       },
       { name: 'Kill, acks=all', figure: 'lost', expected: { text: '0 lost', min: 0, max: 0 } },
