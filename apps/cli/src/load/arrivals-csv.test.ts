@@ -10,9 +10,8 @@ const twoNoneOne = [
 
 it.each([
   'count\n2\n0\n1\n',
-  '2\n0\n1',
   'Opening night\n\nSecond;Requests/s\n5;2\n7;1\n6;0\n',
-  '0,2\n1,0\n2,1\n',
+  'second,count\n0,2\n1,0\n2,1\n',
   'time\n2027-01-10T10:00:00Z\n2027-01-10T11:00:00+01:00\n2027-01-10T10:00:02Z\n',
   'path,timestamp\n/a,1799575200\n/b,1799575202000\n/c,1799575200\n',
   'Time\n01/10/2027 10:00:00 AM\n01/10/2027 10:00:00 AM\n01/10/2027 10:00:02 AM\n',
@@ -29,7 +28,7 @@ it('L4 plays the same buyers faster, and spreads a count over its interval', () 
 });
 
 it.each([
-  ['1\n2\n3\n', 'may be times or counts'],
+  ['2\n0\n1\n', 'has no header "time" or "count"'],
   ['count\n5\nmany\n', 'sale.csv, line 3: "many" is not a number'],
   ['second,count\n0,"1,200"\n', 'line 2: "1,200" is ambiguous'],
   ['time\n01/02/2027 23:59:59\n02/02/2027 00:00:00\n', 'the day or the month may be first'],

@@ -12,8 +12,6 @@ const COUNT = /^(count|n|value|arrivals|buyers|visitors|visits|users|sessions|re
 const RATE = /^(rate|rps|qps)$|pers(ec|econd)?$/;
 const CLOCK = /^(.{0,60}?)[T\s,]{0,20}(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)\s*([ap]m)?$/i;
 const SERIAL_DATE = /^[3-6]\d{4}[.,]\d{5,}$/;
-/** Smaller numbers count from the start of the recording, and larger ones from 1970. */
-const MIN_EPOCH_SECONDS = 1e9;
 /** Arrivals are spread evenly within such an interval. */
 const RESOLUTION_MS = 100;
 /** A sale has at most 300,000 buyers. The rest is for titles and headers. */
@@ -31,24 +29,23 @@ interface Columns {
 export function parseArrivalsCsv(text: string, file: string, speed: number, note: (line: string) => void): Curve {
   refuseLargeFile(text, file);
   const all = rowsOf(text, file, FORMAT).map(({ line, cells }) => ({ line, cells: cells.map(bareValue) }));
-  const header = all.find((row) => columnsOf(row) !== null);
-  const isData = ({ cells }: CsvRow): boolean => /^[\d.,]/.test(cells[0] ?? '');
-  const start = header === undefined ? Math.max(0, all.findIndex(isData)) : all.indexOf(header);
+  const start = all.findIndex((row) => columnsOf(row) !== null);
+  const header = all[start];
+  const columns = header && columnsOf(header);
+  if (!columns) throw new InputError('INVALID_LINE', `${file} has no header "time" or "count"`, HINT);
   if (start > 0) note(`warning: ignoring ${start} row(s) above the data of ${file}`);
   // Exports that were joined repeat their header.
-  const rows = all.slice(start).filter(({ cells }) => cells.join() !== header?.cells.join());
+  const rows = all.slice(start).filter(({ cells }) => cells.join() !== header.cells.join());
   if (rows.length === 0) throw new InputError('INVALID_LINE', `${file} has no arrivals`, HINT);
-  const columns = (header && columnsOf(header)) ?? guessColumns(rows, file);
-  if (columns.count < 0 && (header?.cells.length ?? 0) > 1)
+  if (columns.count < 0 && header.cells.length > 1)
     note(`warning: ${file} has no column "count", so each row is one arrival`);
-  const width = header?.cells.length ?? (columns.time < 0 || columns.count < 0 ? 1 : 2);
   const readTime = timeReader(
     rows.map(({ cells }) => cells[columns.time] ?? ''),
     columns.count < 0,
   );
   const points = rows.map(({ line, cells }, index) =>
     inputAt(`${file}, line ${line}`, () => {
-      if (cells.length > width) throw new InputError('INVALID_LINE', 'the row has too many cells', HINT);
+      if (cells.length > header.cells.length) throw new InputError('INVALID_LINE', 'the row has too many cells', HINT);
       const ms = columns.time < 0 ? index * 1000 : readTime(cells[columns.time] ?? '');
       return [ms, columns.count < 0 ? 1 : parseNumber(cells[columns.count] ?? '', { min: 0, max: MAX_RATE })] as const;
     }),
@@ -82,19 +79,6 @@ function columnsOf({ cells }: CsvRow): Columns | null {
   const time = times.find((index) => names[index] !== 'date') ?? times[0] ?? -1;
   const count = names.findIndex((name) => COUNT.test(name) || RATE.test(name));
   return time < 0 && count < 0 ? null : { time, count, isRate: RATE.test(names[count] ?? '') };
-}
-
-function guessColumns(rows: readonly CsvRow[], file: string): Columns {
-  if (rows[0]?.cells.length === 2) return { time: 0, count: 1, isRate: false };
-  const numbers = rows.map(({ cells }) => Number(cells[0]));
-  const [first = 0] = numbers;
-  if (!(first < MIN_EPOCH_SECONDS)) return { time: 0, count: -1, isRate: false };
-  if (numbers.some((number, index) => number < (numbers[index - 1] ?? 0))) return { time: -1, count: 0, isRate: true };
-  throw new InputError(
-    'AMBIGUOUS_VALUE',
-    `the numbers in ${file} may be times or counts`,
-    'add the header "time" or "count"',
-  );
 }
 
 /** The order of day and month does not matter if all rows have the same date. */
