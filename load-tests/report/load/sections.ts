@@ -12,7 +12,6 @@ import { foundText, requirementText } from './verdict.ts';
 export type Fact = readonly [label: string, value: string, remark: string];
 
 const TWO_TIMES = 'Of two times in a cell, the first is typical, and the second is the mean of its own slowest 5 %.';
-const CPU = 'CPU is the time per accepted order, and the part of a core in the busiest three seconds.';
 const MAX_LISTED_PARTITIONS = 4;
 
 const time = (ms: number | null | undefined): string => (typeof ms === 'number' ? formatMs(ms) : '–');
@@ -160,24 +159,17 @@ function memberSections(test: TestResult, maxRows: number): Section[] {
   const { workers, partitions, brokers, processes } = test;
   // The times of a single API are those of the whole test.
   const apis = test.apis.length > 1 ? test.apis : [];
-  const cpuOf = (name: string): string[] => {
-    const process = processes.find((one) => one.name === name);
-    return [time(process?.cpuMsPerOrder), percent(process?.peakCores)];
-  };
-  const cpu = ['CPU per order', 'of a core'];
-  const named = new Set([...workers, ...brokers, ...apis].map(({ name }) => name));
   const numbers = (own: readonly number[]): string =>
     own.length > MAX_LISTED_PARTITIONS ? `${own.length} of them` : own.join(', ') || 'none';
   const shown = notablePartitions(partitions, maxRows);
   return [
     {
       title: 'Workers',
-      guide: `A worker is busy while it has undecided seats. That and its time per seat are estimates from the times of its decisions. ${TWO_TIMES} ${CPU}`,
+      guide: `A worker is busy while it has undecided seats. That and its time per seat are estimates from the times of its decisions. ${TWO_TIMES}`,
       table: [
-        ['worker', 'partitions', 'records', 'busy', 'per seat', 'wait (typical / slow)', ...cpu],
+        ['worker', 'partitions', 'records', 'busy', 'per seat', 'wait (typical / slow)'],
         ...workers.map(({ name, partitions: own, share, busyShare, msPerSeat, wait }) => [
           ...[name, numbers(own), percent(share), percent(busyShare), time(msPerSeat), times(wait)],
-          ...cpuOf(name),
         ]),
       ],
     },
@@ -198,29 +190,26 @@ function memberSections(test: TestResult, maxRows: number): Section[] {
     },
     {
       title: 'Brokers',
-      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. The probe ends with its response or its failure. A broker is behind if, among those that respond, it alone lacks records of a partition. That is left out if a broker was away. ${TWO_TIMES} ${CPU}`,
+      guide: `A record counts for the broker that led its partition when it was accepted. The test sends each of several brokers a probe a few times a second, which needs no other broker. The probe ends with its response or its failure. A broker is behind if, among those that respond, it alone lacks records of a partition. That is left out if a broker was away. ${TWO_TIMES}`,
       table: [
-        ['broker', 'led records', 'probe (typical / slow)', 'behind', ...cpu],
-        ...brokers.map(({ name, share, response, behindShare }) => [
-          ...[name, percent(share), times(response), percent(behindShare)],
-          ...cpuOf(name),
-        ]),
+        ['broker', 'led records', 'probe (typical / slow)', 'behind'],
+        ...brokers.map((one) => [one.name, percent(one.share), times(one.response), percent(one.behindShare)]),
       ],
     },
     {
       title: 'APIs',
-      guide: `An API can use one core. ${TWO_TIMES} ${CPU}`,
+      guide: `An API can use one core. ${TWO_TIMES}`,
       table: [
-        ['API', 'orders', 'response (typical / slow)', ...cpu],
-        ...apis.map(({ name, share, response }) => [name, percent(share), times(response), ...cpuOf(name)]),
+        ['API', 'orders', 'response (typical / slow)'],
+        ...apis.map(({ name, share, response }) => [name, percent(share), times(response)]),
       ],
     },
     {
-      title: named.size > 0 ? 'Other processes' : 'Processes',
-      guide: CPU,
+      title: 'Processes',
+      guide: 'CPU time per accepted order, and the part of a core in the busiest three seconds.',
       table: [
-        ['process', ...cpu],
-        ...processes.flatMap(({ name }) => (named.has(name) ? [] : [[name, ...cpuOf(name)]])),
+        ['process', 'CPU per order', 'of a core'],
+        ...processes.map(({ name, cpuMsPerOrder, peakCores }) => [name, time(cpuMsPerOrder), percent(peakCores)]),
       ],
     },
   ];
