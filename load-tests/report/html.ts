@@ -41,10 +41,10 @@ function verdictOf({ verdict: [headline = '', ...others] }: Pick<Report, 'verdic
 }
 
 export function htmlLabReport(summary: RunSummary): Markup {
-  const { run, createdAt } = summary.plan;
+  const { name, createdAt } = summary.plan;
   const report = labReport(summary);
   const [first, ...others] = labCharts(summary);
-  return page(report.question ?? run, subtitle(run, createdAt), answerOf(report, first), [
+  return page(report.question ?? name, subtitle(name, createdAt), answerOf(report, first), [
     tablesOf(report.sections, others.length > 0 && section('Further charts', '', panels(others))),
     conditionsOf(report),
     repetition(report),
@@ -124,7 +124,7 @@ function tablesOf(sections: readonly Section[], charts?: Content, stages?: Conte
   ];
 }
 
-function sectionOf({ title, guide, table, notes = [], style }: Section, stages: Content): Content {
+function sectionOf({ title, guide, table, keys = 1, notes = [], style }: Section, stages: Content): Content {
   if (style === 'figures') {
     const facts = table
       .slice(1)
@@ -134,10 +134,18 @@ function sectionOf({ title, guide, table, notes = [], style }: Section, stages: 
       );
     return html`<div class="facts">${facts}</div>`;
   }
+  const nameOf = (row: readonly string[]): string =>
+    row === table[0]
+      ? 'settings'
+      : row
+          .slice(0, keys)
+          .map((value, column) => `${table[0]?.[column]}=${value}`)
+          .join(' ');
+  const rows = keys > 1 ? table.map((row) => [nameOf(row), ...row.slice(keys)]) : table;
   const content =
     style === 'stages'
       ? stages
-      : html`<div class="${style === 'text' ? 'reasons' : 'numbers'}">${htmlTable(title, table)}</div>`;
+      : html`<div class="${style === 'text' ? 'reasons' : 'numbers'}">${htmlTable(title, rows)}</div>`;
   return section(
     title,
     guide,

@@ -8,6 +8,8 @@ export interface Section {
   /** How to read the table. The terminal leaves it out. */
   readonly guide: string;
   readonly table: Table;
+  /** How many columns name a row, if several do. A page joins them, so that a phone has room for the figures. */
+  readonly keys?: number;
   /** What follows from the table by arithmetic. */
   readonly notes?: readonly string[];
   /** `figures` and `stages` are drawn in HTML. `text` has a last column of sentences. */

@@ -43,7 +43,7 @@ function intervalChart({ plan, cells, noise }: RunSummary, name: string): Markup
       y: 'y',
       text: ({ median }) => format(median),
       frameAnchor: 'right',
-      dx: 72,
+      dx: 84,
       dy: 6,
       fill: 'var(--ink)',
     }),
@@ -58,7 +58,7 @@ function intervalChart({ plan, cells, noise }: RunSummary, name: string): Markup
     marginTop: 0,
     marginBottom: 24,
     marginLeft: 14,
-    marginRight: 72,
+    marginRight: 84,
     x: {
       ...(isLogarithmic ? { type: 'log' } : { domain: [0, max || 1] }),
       ticks: 3,

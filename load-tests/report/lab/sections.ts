@@ -57,17 +57,20 @@ function sectionsOf(summary: RunSummary): Section[] {
       title: 'What happened to the records',
       guide: `Totals of all attempts. A lost record was reported as written, but is missing afterwards. ${terms.join(' ')}`,
       table: verdictTable(summary),
+      keys: plan.dimensions.length,
     },
     {
       title: 'Figures',
       guide:
         'Medians of the attempts, with the lowest and the highest value in brackets. Latencies count from the scheduled time. A p99 needs 1,000 samples in an attempt.',
       table: cells.length > 1 ? figureTable(summary) : allFigures(summary),
+      keys: plan.dimensions.length,
     },
     {
       title: 'CPU time by process',
       guide: 'Per 1,000 acknowledged records. It depends less on the number of cores than a rate does.',
       table: cpuTable(summary),
+      keys: plan.dimensions.length,
       isFolded: cells.length > 1,
     },
     {
