@@ -26,7 +26,7 @@ import { sharedLookup } from '@seatlog/runtime/dns';
 import { nextTick } from '@seatlog/runtime/real-time';
 import { listenOnLocalhost } from './localhost-listener.ts';
 import { reachableHostname } from './reachable-hostname.ts';
-import { descriptorOf, receiveByEvents, receiveInto } from './socket-receiver.ts';
+import { descriptorOf, receiveInto } from './socket-receiver.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
 /** Responses up to this total size are concatenated, which is cheaper than a vectored write. */
@@ -34,24 +34,16 @@ const MAX_CONCATENATED_BYTES = 16_384;
 
 const NOTHING = new Uint8Array(0);
 
-type Receive = (accepted: Socket, receiver: ByteReceiver) => Socket;
 type Open = (accepted: Socket, receiver: ByteReceiver) => ByteStream;
 
-export const nodeNetwork: Network = createNetwork(receiveInto);
-
-/** Always uses 'data' events, even if Node can receive into our own memory. */
-export const nodeNetworkByEvents: Network = createNetwork(receiveByEvents);
-
-function createNetwork(receive: Receive): Network {
-  return {
-    hostname: reachableHostname,
-    listen: (address, events) =>
-      address.host === 'localhost'
-        ? listenOnLocalhost(address.port, events, (host, port) => listen({ ...address, host, port }, events, receive))
-        : listen(address, events, receive),
-    connect,
-  };
-}
+export const nodeNetwork: Network = {
+  hostname: reachableHostname,
+  listen: (address, events) =>
+    address.host === 'localhost'
+      ? listenOnLocalhost(address.port, events, (host, port) => listen({ ...address, host, port }, events))
+      : listen(address, events),
+  connect,
+};
 
 function connect({ host, port, tls }: ConnectAddress, receiver: ConnectingReceiver): ByteStream {
   const options: TcpNetConnectOpts = {
@@ -79,15 +71,11 @@ function tlsOptions(host: string, tls: TlsSettings) {
   };
 }
 
-function listen(
-  { host, port, backlog, tls }: ListenAddress,
-  events: ListenEvents,
-  receive: Receive,
-): Promise<StreamListener> {
+function listen({ host, port, backlog, tls }: ListenAddress, events: ListenEvents): Promise<StreamListener> {
   const acceptor = tls === undefined ? null : new TlsAcceptor(tls, (error) => events.failed(error));
   const open: Open = (socket, receiver) =>
     acceptor === null
-      ? new SocketStream(receive(socket, receiver), receiver)
+      ? new SocketStream(receiveInto(socket, receiver), receiver)
       : new IncomingTlsStream(socket, acceptor, receiver);
   const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
     events.accepted(new IncomingSocket(socket, open)),
@@ -208,7 +196,8 @@ class IncomingTlsStream implements ByteStream {
       if (this.#secured === null) receiver.ended();
     });
     acceptor.accept(socket, (secured, subject) => {
-      this.#secured = new SocketStream(receiveByEvents(secured, receiver), receiver);
+      secured.on('data', (chunk: Buffer) => receiver.received(chunk, chunk.length));
+      this.#secured = new SocketStream(secured, receiver);
       if (this.#isPaused) secured.pause();
       receiver.secured?.(subject);
     });

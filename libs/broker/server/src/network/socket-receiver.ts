@@ -3,22 +3,20 @@
  * throughput for half the CPU time.
  *
  * Node has no documented way to do this for accepted sockets. Therefore the handle of the socket that `net.Server`
- * created moves to a new socket with `onread`. If a Node version does not support that, 'data' events provide the same
- * interface. The server needs `pauseOnConnect`, so that nothing is read before the handle has moved.
+ * created moves to a new socket with `onread`. The server needs `pauseOnConnect`, so that nothing is read before the
+ * handle has moved.
  */
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { ByteReceiver } from '@seatlog/runtime';
 
 interface SocketWithHandle {
-  readonly _handle?: { readonly useUserBuffer?: unknown; readonly fd?: number } | null;
+  readonly _handle?: { readonly fd?: number } | null;
 }
 
 /** Returns the socket to use from now on. It starts to read when it is resumed. */
 export function receiveInto(accepted: Socket, receiver: ByteReceiver): Socket {
-  const handle = (accepted as SocketWithHandle)._handle;
-  if (typeof handle?.useUserBuffer !== 'function') return receiveByEvents(accepted, receiver);
   const options = {
-    handle,
+    handle: (accepted as SocketWithHandle)._handle,
     onread: {
       buffer: () => receiver.memory(),
       callback: (length: number, memory: Uint8Array) => {
@@ -35,10 +33,4 @@ export function receiveInto(accepted: Socket, receiver: ByteReceiver): Socket {
 export function descriptorOf(socket: Socket): number | undefined {
   const descriptor = (socket as SocketWithHandle)._handle?.fd ?? -1;
   return descriptor < 0 || socket.destroyed || 'encrypted' in socket ? undefined : descriptor;
-}
-
-/** Uses only documented APIs: a new chunk per read. */
-export function receiveByEvents(accepted: Socket, receiver: ByteReceiver): Socket {
-  accepted.on('data', (chunk: Buffer) => receiver.received(chunk, chunk.length));
-  return accepted;
 }

@@ -7,7 +7,7 @@ import { type LogFields, type Logger, silentLogger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
 import type { RequestProcessor } from './connection.ts';
 import type { Exchange } from './exchange.ts';
-import { nodeNetwork, nodeNetworkByEvents } from './node-network.ts';
+import { nodeNetwork } from './node-network.ts';
 import { type ServerLimits, SocketServer } from './socket-server.ts';
 
 const DEADLINE_MS = 60_000;
@@ -99,10 +99,7 @@ async function closed(socket: Socket): Promise<void> {
   await until('the connection closes', () => socket.closed);
 }
 
-describe.each([
-  ['received into our own memory', nodeNetwork],
-  ["received by 'data' events", nodeNetworkByEvents],
-])('SocketServer, %s', (_name, network) => {
+describe('SocketServer', () => {
   async function start(change: Partial<ServerLimits> = {}, isServing = true) {
     const [processor, log] = [new TestProcessor(), new RecordingLog()];
     const server = new SocketServer({
@@ -113,7 +110,7 @@ describe.each([
       log,
       metrics: createMetrics(),
       processor,
-      network,
+      network: nodeNetwork,
     });
     const [bound] = await server.listen();
     onTestFinished(() => {
