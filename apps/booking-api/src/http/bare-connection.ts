@@ -3,8 +3,7 @@
  * the cost of refusing a request, and a heavy overload is mostly refusals.
  *
  * Node.js has no documented way to accept a connection without a socket. This file replaces the callback `onconnection` of
- * the listening handle, as Node's own module `cluster` does. No other file knows about handles. If Node.js has no such
- * callback, or its handles have no file descriptor, every connection gets its socket at once.
+ * the listening handle, as Node's own module `cluster` does. No other file knows about handles.
  */
 import { readSync, writeSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
@@ -17,7 +16,6 @@ interface ConnectionHandle {
 }
 
 interface ListeningHandle {
-  readonly fd: number;
   /** Creates the socket, and emits it. There is no handle if accepting has failed. */
   onconnection(status: number, handle?: ConnectionHandle): void;
 }
@@ -97,14 +95,7 @@ interface Acceptor {
 export function acceptBareConnections(server: Server, acceptor: Acceptor): void {
   const { connections, acceptQueues } = acceptor;
   const accept = (): number => performance.now() - acceptQueues.accept(server);
-  const listener = (server as Server & { readonly _handle?: Partial<ListeningHandle> })._handle;
-  if (typeof listener?.onconnection !== 'function' || (listener.fd ?? -1) < 0) {
-    // The HTTP server also emits the connections of the other listening sockets, after those have added them.
-    server.prependListener('connection', (socket: Socket) => {
-      if (!connections.has(socket)) connections.add(socket, accept());
-    });
-    return;
-  }
+  const listener = (server as Server & { readonly _handle: ListeningHandle })._handle;
   const emitSocket = listener.onconnection.bind(listener);
   let latest: Socket;
   server.on('connection', (socket: Socket) => (latest = socket));

@@ -47,10 +47,6 @@ export class Connections {
     return this.count > NEAR_LIMIT_SHARE * this.limit;
   }
 
-  has(socket: Socket): boolean {
-    return this.#open.has(socket);
-  }
-
   /** `since` is when its client began to wait. */
   add(socket: Socket, since: number): void {
     const now = performance.now();

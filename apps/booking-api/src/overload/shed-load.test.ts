@@ -1,13 +1,10 @@
 // @module-tag long
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { connect, type AddressInfo, Server, Socket } from 'node:net';
+import { connect, type AddressInfo, type Socket } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock, systemTurns } from '@seatlog/runtime';
 import { describe, expect, it, vi } from 'vitest';
-import { AcceptQueues } from '../http/accept-queues.ts';
-import { acceptBareConnections } from '../http/bare-connection.ts';
 import { Connections as OpenConnections } from '../http/connections.ts';
 import {
   apiFixture,
@@ -181,14 +178,6 @@ describe('admission of requests over sockets', () => {
     await api.app.inject({ method: 'PUT', url: `/waiting-room/${EVENT}/place` });
     await api.app.inject({ url: '/events' });
     expect(join.mock.calls.map(([, { since }]) => since >= now)).toEqual([true, false]);
-  });
-
-  it('F70: counts connections on a Node.js whose servers have no handle to hook into', () => {
-    const [server, connections] = [new Server(), new OpenConnections()];
-    const acceptQueues = new AcceptQueues(systemClock, systemTurns);
-    acceptBareConnections(server, { connections, acceptQueues, onConnection: () => expect.unreachable() });
-    server.emit('connection', new Socket());
-    expect(connections.count).toBe(1);
   });
 
   describe('F70: during an overload', () => {
