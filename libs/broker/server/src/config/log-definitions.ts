@@ -82,7 +82,7 @@ export const logDefinitions = {
   'log.flush.interval.ms': optionalLong({ min: 0 }, 'Maximum time that records stay unflushed.', [
     'log.flush.scheduler.interval.ms',
   ]),
-  'log.flush.scheduler.interval.ms': long(UNLIMITED, { min: 0 }, 'Interval between checks for unflushed logs.'),
+  'log.flush.scheduler.interval.ms': long(UNLIMITED, { min: 0 }, 'Used as log.flush.interval.ms if that is not set.'),
   'log.cleanup.policy': list(['delete'], 'Cleanup policy of old segments: delete, compact, or both.', [
     'delete',
     'compact',

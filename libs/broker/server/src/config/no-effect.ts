@@ -21,6 +21,7 @@ const exact = new Set([
   'metrics.recording.level',
   'metrics.sample.window.ms',
   'confluent.support.metrics.enable',
+  'initial.broker.registration.timeout.ms',
   'controlled.shutdown.max.retries',
   'controlled.shutdown.retry.backoff.ms',
   'log.message.downconversion.enable',

@@ -26,11 +26,6 @@ export const nodeDefinitions = {
     { min: 0 },
     'Percentage of preferred leaderships that a broker may lack before they are moved back to it.',
   ),
-  'initial.broker.registration.timeout.ms': int(
-    60_000,
-    { min: 1 },
-    'Maximum time that a starting broker tries to register.',
-  ),
   'unclean.leader.election.enable': boolean(
     false,
     'Whether a replica outside the ISR may become leader as a last resort.',
