@@ -7,6 +7,7 @@ const endpoint = {
   name: string('0+'),
   host: string('0+'),
   port: uint16('0+'),
+  /** 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
   securityProtocol: int16('0+'),
 };
 
@@ -67,8 +68,11 @@ export const brokerRegistrationChangeRecord = defineRecord({
   fields: {
     brokerId: int32('0+'),
     brokerEpoch: int64('0+'),
+    /** -1 unfenced, 0 no change, 1 fenced. */
     fenced: int8('0+', { tag: 0 }),
+    /** 0 no change, 1 in controlled shutdown. */
     inControlledShutdown: int8('1+', { tag: 1 }),
+    /** Empty: no change. */
     logDirs: array('2+', 'uuid', { tag: 2 }),
   },
 });

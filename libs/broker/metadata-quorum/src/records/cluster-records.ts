@@ -2,6 +2,7 @@ import { defineRecord, field } from '@seatlog/kafka-protocol';
 
 const { int16, int32, int64, int8, string } = field;
 
+/** A null value removes the config. */
 export const configRecord = defineRecord({
   name: 'ConfigRecord',
   apiKey: 4,

@@ -1,5 +1,12 @@
 /** Control records of the metadata log and its snapshots. They describe the log itself, not the cluster. */
-import { ByteReader, ControlRecordType, defineRecord, field, leaderChangeMessage } from '@seatlog/kafka-protocol';
+import {
+  ByteReader,
+  ControlRecordType,
+  defineRecord,
+  field,
+  leaderChangeMessage,
+  type RecordOf,
+} from '@seatlog/kafka-protocol';
 import { MetadataError } from '../metadata-error.ts';
 
 const { array, int16, int32, int64, string, struct, uint16, uuid } = field;
@@ -29,15 +36,7 @@ export interface KraftVersion {
 
 export interface KraftVoters {
   readonly type: 'KraftVoters';
-  readonly voters: readonly {
-    readonly voterId: number;
-    readonly voterDirectoryId: string;
-    readonly endpoints: readonly { readonly name: string; readonly host: string; readonly port: number }[];
-    readonly kRaftVersionFeature: {
-      readonly minSupportedVersion: number;
-      readonly maxSupportedVersion: number;
-    };
-  }[];
+  readonly voters: RecordOf<typeof votersRecord>['voters'];
 }
 
 export type QuorumControlRecord = LeaderChange | SnapshotHeader | SnapshotFooter | KraftVersion | KraftVoters;

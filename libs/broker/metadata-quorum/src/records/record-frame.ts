@@ -4,101 +4,22 @@
  */
 import { ByteReader, ByteWriter, ProtocolError, type RecordSchema } from '@seatlog/kafka-protocol';
 import { MetadataError } from '../metadata-error.ts';
-import {
-  brokerRegistrationChangeRecord,
-  fenceBrokerRecord,
-  registerBrokerRecord,
-  registerControllerRecord,
-  unfenceBrokerRecord,
-  unregisterBrokerRecord,
-} from './broker-records.ts';
-import {
-  abortTransactionRecord,
-  beginTransactionRecord,
-  configRecord,
-  endTransactionRecord,
-  featureLevelRecord,
-  noOpRecord,
-  producerIdsRecord,
-} from './cluster-records.ts';
-import type { MetadataRecord, MetadataRecordType } from './metadata-record.ts';
-import {
-  accessControlEntryRecord,
-  removeAccessControlEntryRecord,
-  removeUserScramCredentialRecord,
-  userScramCredentialRecord,
-} from './security-records.ts';
-import {
-  clearElrRecord,
-  partitionChangeRecord,
-  partitionRecord,
-  removeTopicRecord,
-  topicRecord,
-} from './topic-records.ts';
+import { type MetadataRecord, metadataRecordSchemas } from './metadata-record.ts';
 
 const FRAME_VERSION = 1;
 
-type OfType<Type extends MetadataRecordType> = Extract<MetadataRecord, { readonly type: Type }>;
-
-interface RecordCodec<Rec extends MetadataRecord> {
-  readonly key: number;
-  readonly version: number;
-  supports(version: number): boolean;
-  write(writer: ByteWriter, record: Rec): void;
-  read(reader: ByteReader, version: number): MetadataRecord;
-}
-
-function recordCodec<Type extends MetadataRecordType>(
-  type: Type,
-  schema: RecordSchema<Omit<OfType<Type>, 'type'>, OfType<Type>>,
-): RecordCodec<OfType<Type>> {
-  const version = schema.maxVersion;
-  return {
-    key: schema.apiKey ?? -1,
-    version,
-    supports: (requested) => requested >= schema.minVersion && requested <= version,
-    write: (writer, record) => schema.write(writer, record, version),
-    // The schema returns all fields except `type`.
-    read: (reader, requested) => ({ type, ...schema.read(reader, requested) }) as MetadataRecord,
-  };
-}
-
-const codecs: { readonly [Type in MetadataRecordType]: RecordCodec<OfType<Type>> } = {
-  RegisterBrokerRecord: recordCodec('RegisterBrokerRecord', registerBrokerRecord),
-  UnregisterBrokerRecord: recordCodec('UnregisterBrokerRecord', unregisterBrokerRecord),
-  FenceBrokerRecord: recordCodec('FenceBrokerRecord', fenceBrokerRecord),
-  UnfenceBrokerRecord: recordCodec('UnfenceBrokerRecord', unfenceBrokerRecord),
-  BrokerRegistrationChangeRecord: recordCodec('BrokerRegistrationChangeRecord', brokerRegistrationChangeRecord),
-  TopicRecord: recordCodec('TopicRecord', topicRecord),
-  PartitionRecord: recordCodec('PartitionRecord', partitionRecord),
-  PartitionChangeRecord: recordCodec('PartitionChangeRecord', partitionChangeRecord),
-  RemoveTopicRecord: recordCodec('RemoveTopicRecord', removeTopicRecord),
-  ClearElrRecord: recordCodec('ClearElrRecord', clearElrRecord),
-  ConfigRecord: recordCodec('ConfigRecord', configRecord),
-  FeatureLevelRecord: recordCodec('FeatureLevelRecord', featureLevelRecord),
-  ProducerIdsRecord: recordCodec('ProducerIdsRecord', producerIdsRecord),
-  RegisterControllerRecord: recordCodec('RegisterControllerRecord', registerControllerRecord),
-  AccessControlEntryRecord: recordCodec('AccessControlEntryRecord', accessControlEntryRecord),
-  RemoveAccessControlEntryRecord: recordCodec('RemoveAccessControlEntryRecord', removeAccessControlEntryRecord),
-  RemoveUserScramCredentialRecord: recordCodec('RemoveUserScramCredentialRecord', removeUserScramCredentialRecord),
-  UserScramCredentialRecord: recordCodec('UserScramCredentialRecord', userScramCredentialRecord),
-  NoOpRecord: recordCodec('NoOpRecord', noOpRecord),
-  BeginTransactionRecord: recordCodec('BeginTransactionRecord', beginTransactionRecord),
-  EndTransactionRecord: recordCodec('EndTransactionRecord', endTransactionRecord),
-  AbortTransactionRecord: recordCodec('AbortTransactionRecord', abortTransactionRecord),
-};
-
-const codecsByKey: ReadonlyMap<number, RecordCodec<MetadataRecord>> = new Map(
-  Object.values(codecs).map((codec) => [codec.key, codec]),
-);
+/** A schema has the type of its records as its name, and all their other fields. */
+const schemas = metadataRecordSchemas as readonly RecordSchema<object>[];
+const schemasByType = new Map(schemas.map((schema) => [schema.name, schema]));
+const schemasByKey = new Map(schemas.map((schema) => [schema.apiKey, schema]));
 
 export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
-  const codec: RecordCodec<MetadataRecord> = codecs[record.type];
+  const schema = schemasByType.get(record.type) as RecordSchema<object>;
   const writer = new ByteWriter();
   writer.unsignedVarint(FRAME_VERSION);
-  writer.unsignedVarint(codec.key);
-  writer.unsignedVarint(codec.version);
-  codec.write(writer, record);
+  writer.unsignedVarint(schema.apiKey ?? -1);
+  writer.unsignedVarint(schema.maxVersion);
+  schema.write(writer, record, schema.maxVersion);
   return writer.toBytes();
 }
 
@@ -110,10 +31,11 @@ export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
     if (frameVersion !== FRAME_VERSION) throw unknown(`frame version ${frameVersion}`);
     const key = reader.unsignedVarint();
     const version = reader.unsignedVarint();
-    const codec = codecsByKey.get(key);
-    if (codec === undefined) throw unknown(`record type ${key}`);
-    if (!codec.supports(version)) throw unknown(`version ${version} of record type ${key}`);
-    return codec.read(reader, version);
+    const schema = schemasByKey.get(key);
+    if (schema === undefined) throw unknown(`record type ${key}`);
+    if (version < schema.minVersion || version > schema.maxVersion)
+      throw unknown(`version ${version} of record type ${key}`);
+    return { type: schema.name, ...schema.read(reader, version) } as MetadataRecord;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     throw new MetadataError('MALFORMED_RECORD', `invalid metadata record: ${error.message}`, error);

@@ -17,6 +17,7 @@ export const userScramCredentialRecord = defineRecord({
   },
 });
 
+/** The numbers are codes of `AclResourceType`, `AclPatternType`, `AclOperation` and `AclPermissionType`. */
 export const accessControlEntryRecord = defineRecord({
   name: 'AccessControlEntryRecord',
   apiKey: 18,

@@ -32,6 +32,7 @@ export const partitionRecord = defineRecord({
   },
 });
 
+/** Null means no change, as do -2 for the leader and -1 for the recovery state. */
 export const partitionChangeRecord = defineRecord({
   name: 'PartitionChangeRecord',
   apiKey: 5,
@@ -60,6 +61,7 @@ export const removeTopicRecord = defineRecord({
   fields: { topicId: uuid('0+') },
 });
 
+/** Clears the eligible leader replicas of one topic, or of all topics if the name is empty. */
 export const clearElrRecord = defineRecord({
   name: 'ClearElrRecord',
   apiKey: 28,

@@ -12,10 +12,10 @@ import { ByteReader } from '../byte-reader.ts';
 import { ByteWriter } from '../byte-writer.ts';
 import type { Fields, InputOf, OutputOf } from './field.ts';
 import { compileMessage } from './message-codec.ts';
-import { includesVersion, NO_VERSIONS, parseVersions, type VersionRange } from './version-range.ts';
+import { NO_VERSIONS, parseVersions, type VersionRange } from './version-range.ts';
 
-export interface RecordDeclaration<F extends Fields> {
-  readonly name: string;
+export interface RecordDeclaration<F extends Fields, Name extends string = string> {
+  readonly name: Name;
   readonly apiKey?: number;
   /** Needs an upper bound: `0-2` or `0`. */
   readonly validVersions: VersionRange;
@@ -28,8 +28,6 @@ export interface RecordSchema<Output, Input = Output> {
   readonly apiKey: number | null;
   readonly minVersion: number;
   readonly maxVersion: number;
-  readonly fields: Fields;
-  isFlexible(version: number): boolean;
   encode(body: Input, version: number): Uint8Array;
   /** Decodes a body without a version. Ignores bytes after it, like Kafka. */
   decode(bytes: Uint8Array, version: number): Output;
@@ -41,9 +39,9 @@ export interface RecordSchema<Output, Input = Output> {
 export type RecordOf<S> = S extends RecordSchema<infer Output, infer _Input> ? Output : never;
 export type RecordInput<S> = S extends RecordSchema<infer _Output, infer Input> ? Input : never;
 
-export function defineRecord<F extends Fields>(
-  declaration: RecordDeclaration<F>,
-): RecordSchema<OutputOf<F>, InputOf<F>> {
+export function defineRecord<F extends Fields, Name extends string>(
+  declaration: RecordDeclaration<F, Name>,
+): RecordSchema<OutputOf<F>, InputOf<F>> & { readonly name: Name } {
   const supportedVersions = parseVersions(declaration.validVersions);
   const flexibleVersions =
     declaration.flexibleVersions === undefined ? NO_VERSIONS : parseVersions(declaration.flexibleVersions);
@@ -58,8 +56,6 @@ export function defineRecord<F extends Fields>(
     apiKey: declaration.apiKey ?? null,
     minVersion: supportedVersions.from,
     maxVersion: supportedVersions.to,
-    fields: declaration.fields,
-    isFlexible: (version) => includesVersion(flexibleVersions, version),
     encode: (body, version) => {
       const writer = new ByteWriter();
       codec.write(writer, version, body);
