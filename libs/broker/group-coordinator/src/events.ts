@@ -5,8 +5,8 @@
  *
  * Bytes in events are copied before they are stored.
  */
+import type { apis, RequestData } from '@seatlog/kafka-protocol';
 import type { ClusterTopics, ResolvedRegex } from './consumer-group/consumer-group-snapshot.ts';
-import type { TopicPartitions } from './consumer-group/partitions.ts';
 import type { TimerName } from './timers.ts';
 
 export type RequestToken = number;
@@ -41,47 +41,28 @@ export interface JoinEvent {
   readonly clusterTopics: ClusterTopics;
 }
 
-export interface SyncEvent {
+/** `protocolType` and `protocolName` are null before SyncGroup 5, and are not checked then. */
+export interface SyncEvent extends RequestData<typeof apis.syncGroup> {
   readonly type: 'sync';
   readonly token: RequestToken;
-  readonly groupId: string;
-  readonly memberId: string;
-  readonly generationId: number;
-  readonly groupInstanceId: string | null;
-  /** Null before SyncGroup 5; it is not checked then. */
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[];
 }
 
-export interface HeartbeatEvent {
+export interface HeartbeatEvent extends RequestData<typeof apis.heartbeat> {
   readonly type: 'heartbeat';
   readonly token: RequestToken;
-  readonly groupId: string;
-  readonly memberId: string;
-  readonly generationId: number;
-  readonly groupInstanceId: string | null;
   /** Needed if the group has the consumer protocol. */
   readonly clusterTopics: ClusterTopics;
 }
 
-/** ConsumerGroupHeartbeat. Fields that have not changed since the member's last heartbeat may be null or -1. */
-export interface ConsumerHeartbeatEvent {
+/**
+ * Fields that have not changed since the member's last heartbeat may be null or -1.
+ * `topicPartitions` has the partitions that the member owns.
+ */
+export interface ConsumerHeartbeatEvent extends RequestData<typeof apis.consumerGroupHeartbeat> {
   readonly type: 'consumer-heartbeat';
   readonly token: RequestToken;
-  readonly groupId: string;
-  readonly memberId: string;
-  readonly memberEpoch: number;
-  readonly instanceId: string | null;
-  readonly rackId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
-  readonly rebalanceTimeoutMs: number;
-  readonly subscribedTopicNames: readonly string[] | null;
-  readonly subscribedTopicRegex: string | null;
-  readonly serverAssignor: string | null;
-  /** The partitions that the member owns. */
-  readonly topicPartitions: readonly TopicPartitions[] | null;
   readonly clusterTopics: ClusterTopics;
   /** The result for the expression that `GroupCoordinatorShard.unresolvedRegex` has returned. */
   readonly resolvedRegex: (ResolvedRegex & { readonly regex: string }) | null;
@@ -89,11 +70,7 @@ export interface ConsumerHeartbeatEvent {
 
 export type RegexSubscriber = Pick<ConsumerHeartbeatEvent, 'groupId' | 'memberId' | 'subscribedTopicRegex'>;
 
-export interface LeavingMember {
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  readonly reason: string | null;
-}
+export type LeavingMember = RequestData<typeof apis.leaveGroup>['members'][number];
 
 export interface LeaveEvent {
   readonly type: 'leave';
@@ -102,17 +79,10 @@ export interface LeaveEvent {
   readonly members: readonly LeavingMember[];
 }
 
-export interface OffsetCommitTopic {
-  readonly name: string;
+export type OffsetCommitTopic = RequestData<typeof apis.offsetCommit>['topics'][number] & {
   /** `ZERO_UUID` if the id is unknown. */
   readonly topicId: string;
-  readonly partitions: readonly {
-    readonly partitionIndex: number;
-    readonly committedOffset: number;
-    readonly committedLeaderEpoch: number;
-    readonly committedMetadata: string | null;
-  }[];
-}
+};
 
 export interface CommitTransaction {
   readonly producerId: number;

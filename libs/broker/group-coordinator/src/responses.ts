@@ -1,30 +1,14 @@
-import type { TopicPartitions } from './consumer-group/partitions.ts';
+import type { apis, ResponseData } from '@seatlog/kafka-protocol';
 
-export interface JoinResponseMember {
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  readonly metadata: Uint8Array;
-}
-
-export interface JoinResponse {
+/** `members` has all members if this is the leader, and is empty otherwise. */
+export interface JoinResponse extends ResponseData<typeof apis.joinGroup> {
   readonly type: 'join';
-  readonly errorCode: number;
-  readonly generationId: number;
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  readonly leader: string;
-  readonly skipAssignment: boolean;
-  readonly memberId: string;
-  /** All members if this is the leader, otherwise empty. */
-  readonly members: readonly JoinResponseMember[];
 }
 
-export interface SyncResponse {
+export type JoinResponseMember = JoinResponse['members'][number];
+
+export interface SyncResponse extends ResponseData<typeof apis.syncGroup> {
   readonly type: 'sync';
-  readonly errorCode: number;
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  readonly assignment: Uint8Array;
 }
 
 export interface HeartbeatResponse {
@@ -32,25 +16,13 @@ export interface HeartbeatResponse {
   readonly errorCode: number;
 }
 
-export interface ConsumerHeartbeatResponse {
+/** `assignment` is null if the member already has its assignment. */
+export interface ConsumerHeartbeatResponse extends ResponseData<typeof apis.consumerGroupHeartbeat> {
   readonly type: 'consumer-heartbeat';
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly memberId: string | null;
-  readonly memberEpoch: number;
-  readonly heartbeatIntervalMs: number;
-  /** Null if the member already has its assignment. */
-  readonly assignment: { readonly topicPartitions: readonly TopicPartitions[] } | null;
 }
 
-export interface LeaveResponse {
+export interface LeaveResponse extends ResponseData<typeof apis.leaveGroup> {
   readonly type: 'leave';
-  readonly errorCode: number;
-  readonly members: readonly {
-    readonly memberId: string;
-    readonly groupInstanceId: string | null;
-    readonly errorCode: number;
-  }[];
 }
 
 export interface PartitionErrors {

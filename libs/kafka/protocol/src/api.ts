@@ -3,7 +3,7 @@ import type { ByteWriter } from './byte-writer.ts';
 import { requestHeaderVersion, responseHeaderVersion } from './header-versions.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { compileMessage } from './schema/message-codec.ts';
-import type { Fields, InputOf, OutputOf } from './schema/field.ts';
+import type { Fields, Immutable, InputOf, OutputOf } from './schema/field.ts';
 import { includesVersion, NO_VERSIONS, parseVersions, type VersionRange } from './schema/version-range.ts';
 
 export interface Api<Request, Response, RequestIn = Request, ResponseIn = Response> {
@@ -36,6 +36,10 @@ export type RequestOf<A> = A extends Api<infer Request, infer _R, infer _RI, inf
 export type ResponseOf<A> = A extends Api<infer _Q, infer Response, infer _QI, infer _SI> ? Response : never;
 export type RequestInput<A> = A extends Api<infer _Q, infer _S, infer Input, infer _SI> ? Input : never;
 export type ResponseInput<A> = A extends Api<infer _Q, infer _S, infer _QI, infer Input> ? Input : never;
+
+/** A request and a response as a state machine sees them. Timeouts and throttling are left to the handler. */
+export type RequestData<A> = Omit<Immutable<RequestOf<A>>, 'timeoutMs'>;
+export type ResponseData<A> = Omit<Immutable<ResponseOf<A>>, 'throttleTimeMs'>;
 
 export interface ApiDeclaration<Request extends Fields, Response extends Fields> {
   readonly key: number;

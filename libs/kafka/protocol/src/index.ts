@@ -8,7 +8,7 @@ export { ByteReader } from './byte-reader.ts';
 export { ByteWriter } from './byte-writer.ts';
 export * as field from './schema/field.ts';
 // The declarations of the packaged test kit need names for OutputOf and RecordBytesInput.
-export type { Field, Fields } from './schema/field.ts';
+export type { Field, Fields, Immutable } from './schema/field.ts';
 /** @public No source imports these, but the declarations of the published packages must be able to name them. */
 export type { OutputOf, RecordBytesInput } from './schema/field.ts';
 export { defineRecord, type RecordInput, type RecordOf, type RecordSchema } from './schema/record-schema.ts';
@@ -17,8 +17,10 @@ export { includesVersion, parseVersions } from './schema/version-range.ts';
 export {
   type AnyApi,
   type Api,
+  type RequestData,
   type RequestInput,
   type RequestOf,
+  type ResponseData,
   type ResponseInput,
   type ResponseOf,
 } from './api.ts';

@@ -2,7 +2,7 @@
  * Changes the configs of topics, of one broker, or of all brokers (a broker resource with an empty name). The changes
  * to one resource are atomic; resources are independent of each other.
  */
-import { ErrorCode } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData } from '@seatlog/kafka-protocol';
 import type { MetadataImage } from '../image/metadata-image.ts';
 import { configKey, configsOf, ResourceType } from '../image/metadata-image.ts';
 import { applyRecords } from '../image/image-draft.ts';
@@ -16,35 +16,14 @@ const electionConfigs: ReadonlySet<string> = new Set(['min.insync.replicas', 'un
 
 export const ConfigOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
-export interface AlterableConfig {
-  readonly name: string;
-  readonly configOperation: number;
-  readonly value: string | null;
-}
-
-export interface AlterConfigsResource {
-  readonly resourceType: number;
-  readonly resourceName: string;
-  readonly configs: readonly AlterableConfig[];
-}
-
-export interface AlterConfigsRequest {
-  readonly resources: readonly AlterConfigsResource[];
-  readonly validateOnly: boolean;
-}
+export type AlterConfigsRequest = RequestData<typeof apis.incrementalAlterConfigs>;
+export type LegacyAlterConfigsRequest = RequestData<typeof apis.alterConfigs>;
+export type AlterConfigsResource = AlterConfigsRequest['resources'][number];
+export type AlterableConfig = AlterConfigsResource['configs'][number];
 
 export interface AlterConfigsResourceResult extends ItemError {
   readonly resourceType: number;
   readonly resourceName: string;
-}
-
-export interface LegacyAlterConfigsRequest {
-  readonly resources: readonly {
-    readonly resourceType: number;
-    readonly resourceName: string;
-    readonly configs: readonly { readonly name: string; readonly value: string | null }[];
-  }[];
-  readonly validateOnly: boolean;
 }
 
 export function incrementalAlterConfigs(

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData } from '@seatlog/kafka-protocol';
 import type { Random } from '@seatlog/runtime';
 import type { MetadataImage, TopicImage } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
@@ -10,18 +10,9 @@ import { validateManualAssignment } from './manual-assignment.ts';
 import { newPartitionRecord } from './partition-creation.ts';
 import { placeReplicas } from './replica-placement.ts';
 
-export interface CreatePartitionsTopic {
-  readonly name: string;
-  /** Total number of partitions after the change. */
-  readonly count: number;
-  /** Replicas of each new partition; null lets the controller place them. */
-  readonly assignments: readonly { readonly brokerIds: readonly number[] }[] | null;
-}
-
-export interface CreatePartitionsRequest {
-  readonly topics: readonly CreatePartitionsTopic[];
-  readonly validateOnly: boolean;
-}
+export type CreatePartitionsRequest = RequestData<typeof apis.createPartitions>;
+/** `count` is the total after the change. If `assignments` is null, the controller places the new partitions. */
+export type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 
 export interface CreatePartitionsTopicResult extends ItemError {
   readonly name: string;

@@ -4,14 +4,14 @@
  * Topics of one request are processed in order, and an invalid topic does not affect the others. Each topic becomes a
  * TopicRecord, followed by its config and partition records.
  */
-import { ErrorCode, ZERO_UUID } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData, ZERO_UUID } from '@seatlog/kafka-protocol';
 import type { Random } from '@seatlog/runtime';
 import type { MetadataImage, ConfigMap } from '../image/metadata-image.ts';
 import { ResourceType } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import { type BrokerCapacities, CapacityCheck } from './broker-capacity.ts';
 import type { ConfigSchema } from './config-schema.ts';
-import type { ControllerResult } from './controller-result.ts';
+import type { ControllerResult, ItemError } from './controller-result.ts';
 import { catchApiError, ApiError, findDuplicates } from './controller-result.ts';
 import { validateManualAssignment } from './manual-assignment.ts';
 import { newPartitionRecord } from './partition-creation.ts';
@@ -23,20 +23,9 @@ import { CollisionIndex, METADATA_TOPIC, validateTopicName } from './topic-name.
 export const MAX_PARTITIONS_PER_REQUEST = 10_000;
 const MAX_REPLICAS_PER_REQUEST = 100_000;
 
-export interface CreatableTopic {
-  readonly name: string;
-  /** -1 uses the default. */
-  readonly numPartitions: number;
-  /** -1 uses the default. */
-  readonly replicationFactor: number;
-  readonly assignments: readonly { readonly partitionIndex: number; readonly brokerIds: readonly number[] }[];
-  readonly configs: readonly { readonly name: string; readonly value: string | null }[];
-}
-
-export interface CreateTopicsRequest {
-  readonly topics: readonly CreatableTopic[];
-  readonly validateOnly: boolean;
-}
+export type CreateTopicsRequest = RequestData<typeof apis.createTopics>;
+/** With -1, `numPartitions` and `replicationFactor` use their defaults. */
+export type CreatableTopic = CreateTopicsRequest['topics'][number];
 
 export interface TopicDefaults {
   readonly numPartitions: number;
@@ -52,11 +41,9 @@ export interface CreateTopicsContext {
 }
 
 /** Result for one topic. On an error, counts are -1 and `configs` is empty. */
-export interface CreatableTopicResult {
+export interface CreatableTopicResult extends ItemError {
   readonly name: string;
   readonly topicId: string;
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
   readonly numPartitions: number;
   readonly replicationFactor: number;
   readonly configs: ConfigMap;

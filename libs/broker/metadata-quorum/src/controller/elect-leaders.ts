@@ -5,7 +5,7 @@
  * election makes any active replica the leader of a leaderless partition. Acknowledged records may be missing then, so
  * the partition is RECOVERING.
  */
-import { ErrorCode } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData, type ResponseData } from '@seatlog/kafka-protocol';
 import type { MetadataImage, PartitionImage, TopicImage } from '../image/metadata-image.ts';
 import { isActive, NO_LEADER } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
@@ -20,24 +20,14 @@ export const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
 /** Limits the records of a request, which must fit in one batch of the metadata log. */
 const MAX_ELECTIONS_PER_REQUEST = 10_000;
 
-export interface ElectLeadersRequest {
-  /** One of `ElectionType`. */
-  readonly electionType: number;
-  /** Null selects all partitions. */
-  readonly topicPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null;
-}
+/** `electionType` is one of `ElectionType`. If `topicPartitions` is null, it selects all partitions. */
+export type ElectLeadersRequest = RequestData<typeof apis.electLeaders>;
 
 export interface PartitionElectionResult extends ItemError {
   readonly partitionId: number;
 }
 
-export interface ElectLeadersResponse {
-  readonly errorCode: number;
-  readonly replicaElectionResults: readonly {
-    readonly topic: string;
-    readonly partitionResult: readonly PartitionElectionResult[];
-  }[];
-}
+export type ElectLeadersResponse = ResponseData<typeof apis.electLeaders>;
 
 interface ElectionContext {
   readonly image: MetadataImage;

@@ -6,7 +6,7 @@
  * partition starts from the original replicas and drops adding replicas that it does not need. Cancelling restores the
  * original replicas.
  */
-import { ErrorCode } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData } from '@seatlog/kafka-protocol';
 import type { MetadataImage, PartitionImage, TopicImage } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import type { ReplicaAssignment } from './replica-assignment.ts';
@@ -21,17 +21,8 @@ import { buildPartitionChange } from './partition-change-builder.ts';
 /** Limits the records of a request, which must fit in one batch of the metadata log. */
 const MAX_REASSIGNMENTS_PER_REQUEST = 10_000;
 
-export interface ReassignPartitionsRequest {
-  readonly allowReplicationFactorChange: boolean;
-  readonly topics: readonly {
-    readonly name: string;
-    /** `replicas` is null to cancel the partition's reassignment. */
-    readonly partitions: readonly {
-      readonly partitionIndex: number;
-      readonly replicas: readonly number[] | null;
-    }[];
-  }[];
-}
+/** A partition whose `replicas` are null has its reassignment cancelled. */
+export type ReassignPartitionsRequest = RequestData<typeof apis.alterPartitionReassignments>;
 
 export interface ReassignPartitionResult extends ItemError {
   readonly partitionIndex: number;

@@ -5,7 +5,7 @@
  * Field names and meanings are Kafka's. Uuids are in their 22-character base64 form. Objects are always complete; the
  * builders below fill in the fields that a writer usually omits.
  */
-import type { RecordOf } from '@seatlog/kafka-protocol';
+import type { Immutable, RecordOf } from '@seatlog/kafka-protocol';
 import * as brokerRecords from './broker-records.ts';
 import * as clusterRecords from './cluster-records.ts';
 import * as securityRecords from './security-records.ts';
@@ -21,7 +21,6 @@ export const metadataRecordSchemas = Object.values({
   ...topicRecords,
 });
 
-type Immutable<Value> = Value extends Uint8Array ? Value : { readonly [Key in keyof Value]: Immutable<Value[Key]> };
 type PlainRecord<Schema> = Schema extends { readonly name: infer Type }
   ? { readonly type: Type } & Immutable<RecordOf<Schema>>
   : never;

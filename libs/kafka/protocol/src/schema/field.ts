@@ -89,6 +89,8 @@ type OmittableNames<F extends Fields> = {
 /** Decoded type. Contains every field, even if the version does not have it. */
 export type OutputOf<F extends Fields> = { -readonly [Name in keyof F]: OutputOfField<F[Name]> };
 
+export type Immutable<T> = T extends Uint8Array ? T : { readonly [Name in keyof T]: Immutable<T[Name]> };
+
 type Simplify<T> = { [Name in keyof T]: T[Name] };
 
 /** Input type of the encoder. Fields with a default, and fields that some version does not have, are optional. */
