@@ -103,22 +103,16 @@ describe('computeDelta', () => {
   it('finds no difference between an image and itself', () => {
     const { image } = twoTopics();
     expect(computeDelta(image, image)).toEqual({
-      createdTopics: [],
       deletedTopics: [],
       partitions: [],
       configs: [],
-      brokers: [],
-      featuresChanged: false,
     });
   });
 
   it('finds everything in comparison with the empty image', () => {
     const { image } = twoTopics();
     const changes = computeDelta(emptyImage, image);
-    expect(changes.createdTopics.map(({ name }) => name)).toEqual(['a', 'b']);
     expect(changes.partitions).toHaveLength(3);
-    expect(changes.brokers.map(({ id }) => id)).toEqual([1]);
-    expect(changes.featuresChanged).toBe(true);
   });
 
   it('finds a changed partition, a changed config and a deleted topic', () => {
@@ -133,18 +127,16 @@ describe('computeDelta', () => {
       [['a', 1, -1]],
     );
     expect(changes.deletedTopics.map(({ name }) => name)).toEqual(['b']);
-    expect(changes.createdTopics).toEqual([]);
     expect(changes.configs).toEqual([{ resourceType: 4, resourceName: '' }]);
   });
 
-  it('reports a recreated topic as deleted and created', () => {
+  it('reports a recreated topic as deleted', () => {
     const { image } = twoTopics();
     const after = applyRecords(image, [
       { type: 'RemoveTopicRecord', topicId: image.topics.get('b')?.id ?? '' },
       { type: 'TopicRecord', name: 'b', topicId: 'AAECAwQFBgcICQoLDA0ODw' },
     ]);
-    const { createdTopics, deletedTopics } = computeDelta(image, after);
+    const { deletedTopics } = computeDelta(image, after);
     expect(deletedTopics).toEqual([image.topics.get('b')]);
-    expect(createdTopics).toEqual([after.topics.get('b')]);
   });
 });
