@@ -185,7 +185,6 @@ class Broker implements RunningBroker {
       listeners: nodeRoles(config.values).clientListeners.map((listener) => securedListener(listener, this.services)),
       limits,
       log,
-      metrics,
       processor: new Router(handlerTable, this.services, options.interceptor, brokerAuthorizer(this.services)),
     });
   }

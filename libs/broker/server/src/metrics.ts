@@ -11,9 +11,6 @@ export interface BrokerMetrics {
   failedProduceRequests: number;
   fetchRequests: number;
   failedFetchRequests: number;
-  connectionsAccepted: number;
-  connectionsRefused: number;
-  connectionsClosedForProtocol: number;
   failedAuthentications: number;
   deniedOperations: number;
   uncleanLeaderElections: number;
@@ -37,9 +34,6 @@ export function createMetrics(): BrokerMetrics {
     failedProduceRequests: 0,
     fetchRequests: 0,
     failedFetchRequests: 0,
-    connectionsAccepted: 0,
-    connectionsRefused: 0,
-    connectionsClosedForProtocol: 0,
     failedAuthentications: 0,
     deniedOperations: 0,
     uncleanLeaderElections: 0,

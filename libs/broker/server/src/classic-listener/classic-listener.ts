@@ -22,14 +22,13 @@ export class ClassicListener {
   readonly #server: SocketServer;
 
   constructor(services: BrokerServices, ports: BrokerPorts, limits: ServerLimits) {
-    const { config, log, metrics } = services;
+    const { config, log } = services;
     const key = 'seatlog.classic.listener';
     this.#services = services;
     this.#peers = peerChannel({ ...ports, log, name: 'classic', clientId: 'classic-listener' });
     this.#server = new SocketServer({
       ...ports,
       log,
-      metrics,
       listeners: [{ name: 'CLASSIC', ...parseEndpoint(key, config.values[key]) }],
       limits: { ...limits, maxConnections: Math.min(limits.maxConnections, MAX_CONNECTIONS) },
       processor: new ClassicRequests(services, this.#peers),

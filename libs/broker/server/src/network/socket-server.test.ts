@@ -4,7 +4,6 @@ import { until } from '@seatlog/local-stack';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type LogFields, type Logger, silentLogger } from '../logger.ts';
-import { createMetrics } from '../metrics.ts';
 import type { RequestProcessor } from './connection.ts';
 import type { Exchange } from './exchange.ts';
 import { nodeNetwork } from './node-network.ts';
@@ -108,7 +107,6 @@ describe('SocketServer', () => {
       clock: systemClock,
       timers: systemTimers,
       log,
-      metrics: createMetrics(),
       processor,
       network: nodeNetwork,
     });

@@ -5,7 +5,6 @@
 import type { Cancel, Clock, IncomingStream, Network, StreamListener, Timers, TlsSettings } from '@seatlog/runtime';
 import type { Listener } from '../config/listener.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../metrics.ts';
 import { Connection, type ConnectionLimits, type ConnectionOwner, type RequestProcessor } from './connection.ts';
 import type { Authenticator } from './exchange.ts';
 import { FramePool } from './frame-pool.ts';
@@ -30,7 +29,6 @@ export interface SocketServerOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
-  readonly metrics: BrokerMetrics;
   readonly processor: RequestProcessor;
   readonly network: Network;
 }
@@ -136,7 +134,6 @@ export class SocketServer implements ConnectionOwner {
   }
 
   onViolation(connection: Connection, reason: string): void {
-    this.#options.metrics.connectionsClosedForProtocol += 1;
     this.#warnings.warn('Closing connection', {
       client: connection.clientHost,
       listener: connection.listenerName,
@@ -183,12 +180,10 @@ export class SocketServer implements ConnectionOwner {
     const host = accepted.remoteAddress;
     const reason = this.#refusalReason(host);
     if (reason !== null) {
-      this.#options.metrics.connectionsRefused += 1;
       this.#warnings.warn('Refusing connection', { client: host, reason: reason });
       accepted.destroy();
       return;
     }
-    this.#options.metrics.connectionsAccepted += 1;
     const connection = new Connection(this, listener.name, host, listener.createAuthenticator?.());
     this.#connections.add(connection);
     this.#perHost.set(host, (this.#perHost.get(host) ?? 0) + 1);

@@ -108,7 +108,6 @@ export class QuorumMember {
       listeners: controllerListeners.map((listener) => securedListener(listener, services)),
       limits: serverLimits(values, () => options.openFiles.maxConnections(directory.logCount)),
       log,
-      metrics,
       processor: new Router(handlers, services, undefined, controllerAuthorizer(services)),
     });
   }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { apis, ErrorCode, passwordClient } from '@seatlog/kafka-protocol';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { ManualClock } from '@seatlog/runtime/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../logger.ts';
 import { nodeNetwork } from '../network/node-network.ts';
 import { peerChannel } from '../network/peer-connections.ts';
@@ -92,6 +92,7 @@ it('S2: a node re-authenticates its connection to another node before the sessio
   const login = { username: 'alice', password: 'secret' };
   let authentications = 0;
   const network = { ...nodeNetwork, sasl: passwordClient('SCRAM-SHA-256', login, () => `n${++authentications}`) };
+  const connect = vi.spyOn(network, 'connect');
   const channel = peerChannel({ name: 'test', clientId: 'test', network, clock, timers: clock, log: silentLogger });
   const peer = { id: 1, ...test.broker.listeners[0]! };
   const send = () => new Promise((resolve) => channel.send(peer, apis.listGroups, 0, {}, { timeoutMs: 1 }, resolve));
@@ -99,7 +100,7 @@ it('S2: a node re-authenticates its connection to another node before the sessio
     clock.advance(elapsedMs);
     expect(await Promise.all([send(), send()])).toMatchObject([{ type: 'response' }, { type: 'response' }]);
   }
-  expect([authentications, test.broker.services.metrics.connectionsAccepted]).toEqual([2, 1]);
+  expect([authentications, connect.mock.calls.length]).toEqual([2, 1]);
   login.password = 'wrong';
   clock.advance(900_000);
   expect(await send()).toMatchObject({ type: 'failed', reason: expect.stringContaining('Authentication failed') });
