@@ -11,10 +11,6 @@ export class Fifo<Item> {
     return this.#items[this.#head];
   }
 
-  get last(): Item | undefined {
-    return this.length === 0 ? undefined : this.#items[this.#items.length - 1];
-  }
-
   push(item: Item): void {
     this.#items.push(item);
   }

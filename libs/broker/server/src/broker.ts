@@ -57,7 +57,6 @@ export type BrokerOptions = NodeOptions;
 
 export interface RunningBroker extends RunningNode {
   readonly services: BrokerServices;
-  readonly bootstrapServers: string;
 }
 
 export async function startBroker(options: BrokerOptions): Promise<RunningBroker> {
@@ -203,13 +202,6 @@ class Broker implements RunningBroker {
 
   get brokerEpoch(): number {
     return this.#lifecycle.brokerEpoch;
-  }
-
-  get bootstrapServers(): string {
-    return this.#listeners
-      .slice(0, 1)
-      .map(({ host, port }) => `${host}:${port}`)
-      .join('');
   }
 
   async start(): Promise<void> {

@@ -127,7 +127,7 @@ describe('append', () => {
     test.turns.end();
     expect([log.queuedBytes, log.logEndOffset]).toEqual([0, 1]);
     expect(codeOf(log.append(testBatch(), 0, ignore))).toBe('accepted');
-    expect([test.directory.queuedBytes, codeOf(log.append(testBatch(), 0, ignore))]).toEqual([100, 'accepted']);
+    expect([log.queuedBytes, codeOf(log.append(testBatch(), 0, ignore))]).toEqual([100, 'accepted']);
     expect(codeOf(log.append(testBatch(), 0, ignore))).toBe('LOG_QUEUE_FULL');
   });
 

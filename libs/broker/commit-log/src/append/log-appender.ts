@@ -142,10 +142,6 @@ export class LogAppender {
     return this.#writer.isIdle;
   }
 
-  isSynced(segment: LogSegment): boolean {
-    return this.#syncer.isSynced(segment);
-  }
-
   markClean(segments: readonly LogSegment[]): void {
     for (const segment of segments) this.#syncer.markClean(segment);
   }

@@ -70,10 +70,6 @@ export class LogSyncer {
     this.#changedDirectories.add(parentDirectory);
   }
 
-  isSynced(segment: LogSegment): boolean {
-    return !this.#dirtySegments.has(segment);
-  }
-
   /** Requests a sync of everything below `offset`, which must be written already. */
   request(offset: number, done?: FlushCallback): void {
     if (this.#failure !== null) return done?.(this.#failure);

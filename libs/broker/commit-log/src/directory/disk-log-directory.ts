@@ -158,12 +158,6 @@ class DiskLogDirectory implements LogDirectory {
     return this.#scrubber.stats;
   }
 
-  get queuedBytes(): number {
-    let total = 0;
-    for (const log of this.#logs.values()) total += log.queuedBytes;
-    return total;
-  }
-
   get logCount(): number {
     return this.#logs.size;
   }

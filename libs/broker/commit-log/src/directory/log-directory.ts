@@ -73,8 +73,6 @@ export interface LogDirectory {
   /** Unlinks the files of deleted partitions and segments without waiting for `file.delete.delay.ms`. */
   removeDeletedFiles(): void;
 
-  /** Bytes that are queued for writing, over all partitions. */
-  readonly queuedBytes: number;
   /** Writes the checkpoint files now, in addition to the periodic writes. */
   checkpoint(done?: FlushCallback): void;
   /**

@@ -3,21 +3,14 @@ import { LeaderEpochFileCache } from '../indexes/leader-epoch-file-cache.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { catchLogError } from '../log-error-conversion.ts';
-import { loadLog } from '../recovery/log-loader.ts';
+import { loadLog, type LoadOptions } from '../recovery/log-loader.ts';
 import type { LogComponents } from '../log-components.ts';
 import { type SaveRecoveryPoints, UnifiedLog } from '../unified-log.ts';
 import type { CooperativeTask } from '../cooperative-task.ts';
 import { PartitionTail } from '../read/tail-cache.ts';
 
-export interface InitialLogState {
-  readonly hadCleanShutdown: boolean;
-  readonly isNew?: boolean;
-  readonly wasOpen?: boolean;
-  readonly recoveryPoint: number;
-  readonly logStartOffset: number;
+export interface InitialLogState extends Omit<LoadOptions, 'config'> {
   readonly highWatermark: number;
-  readonly cleanedOffset: number | null;
-  readonly mayHaveGaps?: boolean;
 }
 
 export function* openPartitionLog(

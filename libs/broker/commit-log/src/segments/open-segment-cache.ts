@@ -15,10 +15,6 @@ export class OpenSegmentCache {
     this.#maxIndexBytes = maxIndexBytes;
   }
 
-  get count(): number {
-    return this.#open.size;
-  }
-
   /** Must be called after each use of an inactive segment. */
   touch(segment: LogSegment): void {
     this.remove(segment);

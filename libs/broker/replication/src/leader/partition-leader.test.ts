@@ -103,7 +103,6 @@ describe('R14: newer metadata', () => {
     const harness = new LeaderHarness();
     harness.applyMetadata({ replicas: [1, 2, 4], isr: [1, 2] });
     expect([...harness.leader.followers].map((follower) => follower.brokerId)).toEqual([2, 4]);
-    expect(harness.leader.replicas).toEqual([1, 2, 4]);
   });
 
   it('confirms a pending proposal if it contains the proposed ISR', ({ harness }) => {
@@ -334,7 +333,6 @@ describe('R30: a leader reports', () => {
     harness.applyMetadata({ isr: [1] });
     expect(harness.lines.at(-1)).toBe('ISR updated to 1 (under-min-isr) and version updated to 2');
     expect(harness.leader.isUnderMinIsr).toBe(true);
-    expect(harness.leader.isUnderReplicated).toBe(true);
   });
 
   it('the number of ISR shrinks, expansions and failed updates', ({ harness }) => {
@@ -345,6 +343,5 @@ describe('R30: a leader reports', () => {
     harness.accept();
     const counted = harness.effects.flatMap((effect) => (effect.type === 'count' ? [effect.metric] : []));
     expect(counted).toEqual(['IsrShrinksPerSec', 'FailedIsrUpdatesPerSec', 'IsrExpandsPerSec']);
-    expect(harness.leader.isUnderReplicated).toBe(false);
   });
 });

@@ -98,10 +98,6 @@ export class PartitionLeader {
     return this.#highWatermark;
   }
 
-  get replicas(): readonly number[] {
-    return this.#replicas;
-  }
-
   get isr(): readonly number[] {
     return this.#isr.committed;
   }
@@ -116,10 +112,6 @@ export class PartitionLeader {
 
   get followers(): Iterable<ReplicaState> {
     return this.#remoteReplicas;
-  }
-
-  get isUnderReplicated(): boolean {
-    return this.#isr.committed.length < this.#replicas.length;
   }
 
   get isUnderMinIsr(): boolean {

@@ -102,10 +102,6 @@ export class RemoteReplicas {
     this.#leaderId = leaderId;
   }
 
-  has(brokerId: number): boolean {
-    return this.#states.has(brokerId);
-  }
-
   get(brokerId: number): ReplicaState | undefined {
     return this.#states.get(brokerId);
   }

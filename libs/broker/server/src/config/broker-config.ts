@@ -48,7 +48,6 @@ export interface ConfigEntry {
   readonly value: string | null;
   readonly readOnly: boolean;
   readonly source: number;
-  readonly isDefault: boolean;
   readonly isSensitive: boolean;
   readonly type: number;
   readonly documentation: string;

@@ -30,6 +30,6 @@ export function describeBrokerConfig(
     const set = dynamic.filter(({ name }) => name === entry.name);
     const { value, source } = set[0] ?? entry;
     const synonyms = [...set, ...entry.synonyms];
-    return { ...entry, value, source, synonyms, readOnly: false, isDefault: source === ConfigSource.DEFAULT };
+    return { ...entry, value, source, synonyms, readOnly: false };
   });
 }

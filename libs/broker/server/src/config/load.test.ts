@@ -162,7 +162,6 @@ describe('loadConfig', () => {
     expect(entries.get('num.partitions')).toMatchObject({
       value: '3',
       source: ConfigSource.STATIC_BROKER,
-      isDefault: false,
       type: 3,
       synonyms: [
         { name: 'num.partitions', value: '3', source: ConfigSource.STATIC_BROKER },

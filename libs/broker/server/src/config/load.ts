@@ -114,7 +114,6 @@ function describe(name: BrokerConfigName, configured: ReadonlyMap<string, string
     value: redact(configuredText ?? definition.defaultText),
     readOnly: true,
     source,
-    isDefault: configuredText === undefined,
     isSensitive,
     type: ConfigTypeCode[definition.type],
     documentation: definition.documentation,

@@ -60,7 +60,6 @@ describe('describeTopicConfig', () => {
     expect(entries.get('segment.bytes')).toMatchObject({
       value: '1000',
       source: ConfigSource.DYNAMIC_TOPIC,
-      isDefault: false,
       synonyms: [
         { name: 'segment.bytes', value: '1000', source: ConfigSource.DYNAMIC_TOPIC },
         { name: 'log.segment.bytes', value: '1073741824', source: ConfigSource.DEFAULT },
@@ -79,7 +78,7 @@ describe('describeTopicConfig', () => {
       source: ConfigSource.DEFAULT,
       synonyms: [],
     });
-    expect(entries.get('flush.messages')).toMatchObject({ value: '9223372036854775807', isDefault: true });
+    expect(entries.get('flush.messages')).toMatchObject({ value: '9223372036854775807', source: ConfigSource.DEFAULT });
   });
 });
 

@@ -201,7 +201,6 @@ export function describeTopicConfig(
       value: override ?? (brokerSynonyms[0] === undefined ? null : inheritedText(broker, name, brokerSynonyms[0])),
       readOnly: false,
       source,
-      isDefault: source === ConfigSource.DEFAULT,
       isSensitive: false,
       type: ConfigTypeCode[definition.type],
       documentation: definition.documentation,

@@ -25,11 +25,10 @@ import {
   registerBroker,
 } from '@seatlog/metadata-quorum';
 import { ErrorCode } from '@seatlog/kafka-protocol';
-import type { Cancel, Clock, Random, Timers } from '@seatlog/runtime';
+import type { Cancel, Clock, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { initialCredentialRecords } from '../config/initial-credentials.ts';
 import type { Logger } from '../logger.ts';
-import type { BrokerMetrics } from '../metrics.ts';
 import { notController } from '../raft/active-controller.ts';
 import type { ControllerTerm, MetadataQuorum } from '../raft/metadata-quorum.ts';
 import { BrokerSessions } from './broker-sessions.ts';
@@ -46,9 +45,7 @@ export interface ActiveControllerOptions {
   readonly schema: ConfigSchema;
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly random: Random;
   readonly log: Logger;
-  readonly metrics: BrokerMetrics;
 }
 
 interface ActiveTerm {

@@ -18,7 +18,6 @@ function lifecycleWith(response: object | null): { lifecycle: BrokerLifecycle; c
     quorum: new MemoryQuorum(1),
     channel,
     config: loadConfig({}).config,
-    clock,
     timers: clock,
     random: new SeededRandom(1),
     log: silentLogger,

@@ -13,7 +13,7 @@ import {
   randomUuid,
   supportedFeatures,
 } from '@seatlog/metadata-quorum';
-import type { Cancel, Clock, Random, Timers } from '@seatlog/runtime';
+import type { Cancel, Random, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
 import type { Logger } from '../logger.ts';
@@ -35,7 +35,6 @@ export interface BrokerLifecycleOptions {
   /** Used only by this class, so that requests that wait for a commit do not delay heartbeats. */
   readonly channel: ControllerRequests;
   readonly config: BrokerConfig;
-  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly log: Logger;

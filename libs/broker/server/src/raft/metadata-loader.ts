@@ -38,11 +38,6 @@ export class MetadataLoader {
     return this.#image;
   }
 
-  /** First offset that is not in the image yet. */
-  get nextOffset(): number {
-    return this.#replay.nextOffset;
-  }
-
   get lastTimestamp(): number {
     return this.#replay.lastTimestamp;
   }

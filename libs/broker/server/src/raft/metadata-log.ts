@@ -123,10 +123,6 @@ export class MetadataLog implements QuorumLog {
     return this.#snapshots.latest;
   }
 
-  get sizeBytes(): number {
-    return this.#partition.sizeBytes;
-  }
-
   /** Why the log rejects appends; null while it is healthy. */
   get failure(): LogError | null {
     return this.#partition.failure;

@@ -62,8 +62,6 @@ export interface MetadataQuorum extends MetadataService {
   readonly previousLeader: PreviousLeader | null;
   /** The current term; null while this node is not the active controller. */
   readonly term: ControllerTerm | null;
-  /** End offset of the metadata that this node knows to be committed. */
-  readonly highWatermark: number;
   /** Calls `listener` after each change of the leader or the epoch. Returns a function that unsubscribes it. */
   onLeaderChange(listener: (leader: QuorumLeader) => void): () => void;
   /**

@@ -102,14 +102,6 @@ export class QuorumDriver {
     this.#replica = this.#createReplica();
   }
 
-  get leader(): LeaderAndEpoch {
-    return this.#replica.leaderAndEpoch;
-  }
-
-  get highWatermark(): number {
-    return this.#replica.highWatermark;
-  }
-
   /**
    * The leader that this node followed before it became the leader, and the time of its last response. Null if there
    * was none.

@@ -85,7 +85,6 @@ export class QuorumMember {
       config,
       schema,
       log,
-      metrics,
     });
     const handlers = [...quorumHandlers, ...controllerHandlers];
     const services: ControllerServices = {

@@ -115,10 +115,6 @@ export class RaftManager implements MetadataQuorum {
     return this.#term;
   }
 
-  get highWatermark(): number {
-    return this.#driver.highWatermark;
-  }
-
   get previousLeader(): PreviousLeader | null {
     return this.#driver.previousLeader;
   }
