@@ -19,10 +19,11 @@ describe('catalogue', () => {
   };
 
   it('seeds an event once, and never changes it', async () => {
-    expect(await seedEvent(fixture.database, matinee)).toEqual({ insertedSeats: 22, seats: 22 });
-    expect(await seedEvent(fixture.database, matinee)).toEqual({ insertedSeats: 0, seats: 22 });
+    await seedEvent(fixture.database, matinee);
+    await seedEvent(fixture.database, matinee);
     const wider = { ...matinee, name: 'Other', sections: [{ name: 'B', rows: 11, seatsPerRow: 3, price: 1000 }] };
-    expect(await seedEvent(fixture.database, wider)).toEqual({ insertedSeats: 0, seats: 22 });
+    await seedEvent(fixture.database, wider);
+    expect(await readSeats(fixture.database, 'matinee')).toHaveLength(22);
     const events = await readEvents(fixture.database, { includeOver: true });
     expect(events.map(({ eventId, revision }) => [eventId, revision])).toEqual([
       ['matinee', 1],
@@ -39,12 +40,10 @@ describe('catalogue', () => {
     expect(seats[0]).toEqual(plainSeat('matinee', { section: 'B', row: '1', number: 1, price: 1000 }));
   });
 
-  it('seeds rows of different lengths, and the titles and aisles of sections', async () => {
+  it('seeds the titles and aisles of sections', async () => {
     const stalls = { name: 'A', title: 'Stalls', aisles: [-1, 1] };
-    const sections = [{ ...stalls, rows: 3, seatsPerRow: 4, frontRows: [2, 3], price: 1000 }];
+    const sections = [{ ...stalls, rows: 3, seatsPerRow: 4, price: 1000 }];
     await seedEvent(fixture.database, { ...matinee, eventId: 'soiree', sections });
-    const seats = await readSeats(fixture.database, 'soiree');
-    expect([...Map.groupBy(seats, ({ row }) => row).values()].map(({ length }) => length)).toEqual([2, 3, 4]);
     const events = await readEvents(fixture.database, { includeOver: true });
     expect(events.find(({ eventId }) => eventId === 'soiree')?.sections).toEqual([stalls]);
   });

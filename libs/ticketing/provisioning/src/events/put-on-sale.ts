@@ -3,7 +3,7 @@ import { type BookingDatabase, openDatabase } from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
-import { type EventToSeed, type SeededEvent, seedEvent } from './seed-event.ts';
+import { type EventToSeed, seedEvent } from './seed-event.ts';
 
 /** Inserting the seats of a stadium takes much longer than the statements of a sale. */
 const SEED_TIMEOUT_MS = 120_000;
@@ -12,9 +12,9 @@ const SEED_TIMEOUT_MS = 120_000;
 export const demoEvent = { eventId: 'spring-gala' } as const;
 
 /** Creates a generated test event, unless it exists. Requires the schema. */
-export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<SeededEvent> {
+export async function putOnSale(databaseUrl: string, event: EventToSeed): Promise<void> {
   await using database = openForSeeding(databaseUrl);
-  return await seedEvent(database, event);
+  await seedEvent(database, event);
 }
 
 /** Like `applyEventDefinitions`, with a connection of its own. Requires the schema. */

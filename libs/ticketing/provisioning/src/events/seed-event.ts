@@ -11,8 +11,6 @@ import { sql } from 'kysely';
 export interface SectionToSeed extends Pick<HallSection, 'name' | 'title' | 'aisles'> {
   readonly rows: number;
   readonly seatsPerRow: number;
-  /** Seats of the first rows, if these are shorter. */
-  readonly frontRows?: readonly number[];
   /** In minor units. */
   readonly price: number;
 }
@@ -26,12 +24,7 @@ export interface EventToSeed extends Partial<EventTimes>, Partial<Pick<EventDeta
   readonly sections: readonly SectionToSeed[];
 }
 
-export interface SeededEvent {
-  readonly insertedSeats: number;
-  readonly seats: number;
-}
-
-export async function seedEvent(database: BookingDatabase, event: EventToSeed): Promise<SeededEvent> {
+export async function seedEvent(database: BookingDatabase, event: EventToSeed): Promise<void> {
   eventIdSchema.parse(event.eventId);
   const { eventId, sections } = event;
   const rows = sections.flatMap(rowsOf);
@@ -50,33 +43,22 @@ export async function seedEvent(database: BookingDatabase, event: EventToSeed): 
       VALUES (${eventId}, ${event.name}, ${startsAt}, ${event.currency}, ${saleStartsAt}, ${saleEndsAt},
               ${refundableUntil}, ${details}, ${event.timeZone ?? 'UTC'}, ${event.test ?? true})
       ON CONFLICT (id) DO NOTHING`.execute(transaction);
-    const newRows = created.numAffectedRows === 1n ? rows : [];
-    const inserted = await sql`
+    if (created.numAffectedRows !== 1n) return;
+    await sql`
       INSERT INTO seats (id, event_id, section, row_name, number, price)
       SELECT ${eventId} || ':' || section || '-' || row_number || '-' || seat_number,
              ${eventId}, section, row_number::text, seat_number, price
       FROM unnest(
-        ${newRows.map(({ section }) => section)}::text[],
-        ${newRows.map(({ row }) => row)}::integer[],
-        ${newRows.map(({ seats }) => seats)}::integer[],
-        ${newRows.map(({ price }) => price)}::integer[]
+        ${rows.map(({ section }) => section)}::text[],
+        ${rows.map(({ row }) => row)}::integer[],
+        ${rows.map(({ seats }) => seats)}::integer[],
+        ${rows.map(({ price }) => price)}::integer[]
       ) AS row_to_seed (section, row_number, seat_count, price)
       CROSS JOIN LATERAL generate_series(1, seat_count) AS seat_number
       ON CONFLICT (id) DO NOTHING`.execute(transaction);
-    const { seats } = await transaction
-      .selectFrom('seats')
-      .select((builder) => builder.fn.countAll<number>().as('seats'))
-      .where('event_id', '=', event.eventId)
-      .executeTakeFirstOrThrow();
-    return { insertedSeats: Number(inserted.numAffectedRows ?? 0n), seats };
   });
 }
 
-function rowsOf({ name, rows, seatsPerRow, frontRows = [], price }: SectionToSeed) {
-  return Array.from({ length: rows }, (_, index) => ({
-    section: name,
-    row: index + 1,
-    seats: frontRows[index] ?? seatsPerRow,
-    price,
-  }));
+function rowsOf({ name, rows, seatsPerRow, price }: SectionToSeed) {
+  return Array.from({ length: rows }, (_, index) => ({ section: name, row: index + 1, seats: seatsPerRow, price }));
 }
