@@ -6,16 +6,9 @@
 import { decodeComparison, encodeComparison } from './codec/batches.ts';
 import { checksumComparison } from './codec/checksums.ts';
 import { validationComparison } from './codec/validation.ts';
-import { compare, type ComparisonResult, formatComparison } from './runner/comparison.ts';
+import { compare, formatComparison } from './runner/comparison.ts';
 import { printReport } from './runner/report.ts';
 import { readArguments } from './runner/arguments.ts';
-
-export interface CodecReport {
-  readonly benchmark: 'codec';
-  readonly node: string;
-  readonly rounds: number;
-  readonly results: readonly ComparisonResult[];
-}
 
 const { rounds } = readArguments('codec');
 const comparisons = [
@@ -29,5 +22,5 @@ const comparisons = [
   checksumComparison(1_048_576),
 ];
 const results = await Array.fromAsync(comparisons, (comparison) => compare(comparison, rounds));
-const report: CodecReport = { benchmark: 'codec', node: process.version, rounds, results };
+const report = { benchmark: 'codec', node: process.version, rounds, results };
 printReport(results.map(formatComparison).join('\n'), report);

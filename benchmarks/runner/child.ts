@@ -2,18 +2,10 @@ import { readFileSync } from 'node:fs';
 import { StackProcess, until, wipeDataDirectory } from '@seatlog/local-stack';
 import { temporaryFolder } from './temporary-folder.ts';
 
-/** Short, because some benchmarks measure the time of a start. */
-const POLL_MS = 5;
-
 /** Disposing stops the process. */
 export interface Child extends AsyncDisposable {
   readonly processId: number;
   readonly port: number;
-  readonly announcement: Readonly<Record<string, unknown>>;
-  /** The lines that the running process has printed so far. */
-  readonly output: readonly string[];
-  stop(): Promise<void>;
-  kill(): Promise<void>;
 }
 
 /**
@@ -25,11 +17,12 @@ export async function startChild(
   portOf: (line: Record<string, unknown>) => number | null = ({ port }) => (typeof port === 'number' ? port : null),
 ): Promise<Child> {
   const dataDirectory = temporaryFolder('child').path;
-  const readLines = (): string[] => readFileSync(child.logFile, 'utf8').split('\n').slice(0, -1);
-  const findAnnouncement = (): Record<string, unknown> | undefined =>
-    readLines()
-      .map((line) => (line.startsWith('{') ? (JSON.parse(line) as Record<string, unknown>) : {}))
-      .find((line) => portOf(line) !== null);
+  const findPort = (): number | undefined =>
+    readFileSync(child.logFile, 'utf8')
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => (line.startsWith('{') ? portOf(JSON.parse(line) as Record<string, unknown>) : null))
+      .find((port) => port !== null);
   const child = new StackProcess({
     name: 'child',
     command: process.execPath,
@@ -37,26 +30,12 @@ export async function startChild(
     environment: process.env,
     dataDirectory,
     workingDirectory: process.cwd(),
-    ready: (_, signal) => until('the child prints its port', findAnnouncement, { signal, intervalMs: POLL_MS }),
+    ready: (_, signal) => until('the child prints its port', findPort, { signal }),
   });
   await child.start();
-  const announcement = findAnnouncement() ?? {};
   const stop = async (): Promise<void> => {
     if ((await child.stop()).code) process.stderr.write(child.logTail());
     wipeDataDirectory(dataDirectory);
   };
-  return {
-    processId: child.pid,
-    port: portOf(announcement) ?? 0,
-    announcement,
-    get output() {
-      return readLines();
-    },
-    stop,
-    kill: () => {
-      child.kill();
-      return stop();
-    },
-    [Symbol.asyncDispose]: stop,
-  };
+  return { processId: child.pid, port: findPort() ?? 0, [Symbol.asyncDispose]: stop };
 }
