@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { serveSimulator, warmUpSimulator } from '@seatlog/payments/simulator';
-import { ignoreTypeOfServiceErrors, watchParent } from '@seatlog/runtime';
+import { watchParent } from '@seatlog/runtime';
 import { createLogger, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
 
@@ -11,7 +11,6 @@ const SERVICE = 'payment-simulator';
 const configuration = readConfigurationOrExit(SERVICE, configurationSchema);
 const { PAYMENT_SIMULATOR_FOLDER: folder, SEATLOG_PARENT_PID: parentPid } = configuration;
 const logger = createLogger({ service: SERVICE, level: configuration.LOG_LEVEL });
-ignoreTypeOfServiceErrors();
 try {
   mkdirSync(folder, { recursive: true });
   const server = await serveSimulator({

@@ -1,4 +1,4 @@
-import { CommandError, ignoreTypeOfServiceErrors, InputError, terminalLines, watchParent } from '@seatlog/runtime';
+import { CommandError, InputError, terminalLines, watchParent } from '@seatlog/runtime';
 import { standardLog } from '@seatlog/runtime/log-output';
 import { LocalStackError } from './local-stack-error.ts';
 
@@ -17,7 +17,6 @@ export const printLog = (line: string): void => standardLog((warning) => `  ! ${
  */
 export async function runCommand(main: (signal: AbortSignal) => Promise<number>, failureCode = 1): Promise<never> {
   const signal = shutdownSignal();
-  ignoreTypeOfServiceErrors();
   // Ctrl-C also ends a `tee` that reads the output, and a terminal can close. The command must still finish its work.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;

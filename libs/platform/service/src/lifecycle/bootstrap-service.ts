@@ -9,7 +9,7 @@
 import { type INestApplicationContext, type NestApplicationOptions, ShutdownSignal, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { FastifyAdapter, NestFastifyApplication } from '@nestjs/platform-fastify';
-import { ignoreTypeOfServiceErrors, watchParent } from '@seatlog/runtime';
+import { watchParent } from '@seatlog/runtime';
 import { shareLookupsInProcess } from '@seatlog/runtime/dns';
 import { ignoreAbortedRequests } from '../http/aborted-requests.ts';
 import { type EnvironmentSchema, exitCodeOf, readConfigurationOrExit } from '../configuration/configuration.ts';
@@ -42,7 +42,6 @@ export async function bootstrapService<T extends ServiceConfiguration>(
   const configuration = readConfigurationOrExit(name, schema);
   const logger = createLogger({ service: name, level: configuration.LOG_LEVEL });
   shareLookupsInProcess();
-  ignoreTypeOfServiceErrors();
   const shutdown = new Shutdown(logger);
   let app: INestApplicationContext | null = null;
   const fail = async (reason: string, error?: unknown): Promise<void> => {
