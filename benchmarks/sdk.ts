@@ -9,6 +9,7 @@
  * Sequential sends are limited by the round trip between two processes, and large batches by copying in the kernel.
  */
 import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { startChild } from './runner/child.ts';
 import { printReport, table } from './runner/report.ts';
@@ -52,8 +53,8 @@ export interface SdkReport {
 }
 
 const RUN_TIMEOUT_MS = 120_000;
-const MEASURED_RUN = `${import.meta.dirname}/sdk/measured-run.ts`;
-const STUB_BROKER = `${import.meta.dirname}/sdk/stub-broker.ts`;
+const MEASURED_RUN = fileURLToPath(new URL('sdk/measured-run.ts', import.meta.url));
+const STUB_BROKER = fileURLToPath(new URL('sdk/stub-broker.ts', import.meta.url));
 const execute = promisify(execFile);
 
 export async function run(
