@@ -40,4 +40,3 @@ export { type Cancel, systemTimers, type Timers } from './timers.ts';
 export { systemTurns, type Turns } from './turns.ts';
 export { withTimeout } from './with-timeout.ts';
 export { EventStream, type ServerSentEvent } from './event-stream.ts';
-export { ignoreTypeOfServiceErrors } from './type-of-service.ts';
