@@ -3,12 +3,13 @@
  *
  * - Idempotent producers with acks=all. Their acknowledged records are committed, in the order in which they were sent.
  * - In some seeds, a producer with acks=1, whose records let the logs diverge.
- * - A consumer group whose members come and go. It reads only committed records, and in the end has read all of them.
+ * - A consumer group whose members come and go. It reads only committed records, and in the end
+ *   has read all of them and has one owner for each partition.
  */
 import assert from 'node:assert/strict';
-import type { Producer } from '@seatlog/kafka-client';
+import type { Consumer, Producer } from '@seatlog/kafka-client';
 import type { SeededRandom } from '@seatlog/runtime/testing';
-import { spawnClient } from '../../transactions/testing/client-process.ts';
+import { type ClientProcess, spawnClient } from '../../transactions/testing/client-process.ts';
 import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 import type { PartitionChecker } from './partition-checker.ts';
@@ -39,8 +40,7 @@ export class Clients {
   readonly #readValues = new Set<string>();
   readonly #hasKeys: boolean;
   readonly #groupProtocol: 'classic' | 'consumer';
-  /** The functions that end the members, from the oldest. */
-  readonly #members: (() => void)[] = [];
+  readonly #members = new Map<Consumer, ClientProcess>();
   #sent = 0;
 
   constructor(
@@ -65,8 +65,19 @@ export class Clients {
     for (let count = 0; count < 2; count += 1) this.#addMember();
   }
 
+  get hasEachPartitionOneOwner(): boolean {
+    const owned = [...this.#members.keys()].flatMap((member) => member.assignment.map(({ partition }) => partition));
+    return owned.sort((one, other) => one - other).join() === PARTITIONS.join();
+  }
+
+  /** The oldest member leaves or dies. */
   replaceMember(): void {
-    this.#members.shift()?.();
+    const [oldest] = this.#members;
+    if (oldest === undefined) return;
+    const [member, process] = oldest;
+    this.#members.delete(member);
+    if (this.#random.oneIn(2)) process.kill();
+    else member.close().catch((error: unknown) => this.#trace(`a member that leaves gets ${String(error)}`));
     this.#addMember();
   }
 
@@ -127,8 +138,7 @@ export class Clients {
       isolationLevel: pick(this.#random, ['read_committed', 'read_uncommitted'] as const),
       ...(groupProtocol === 'classic' && { sessionTimeoutMs: 2000, heartbeatIntervalMs: 300, maxPollIntervalMs: 5000 }),
     });
-    const end = (): void => (this.#random.oneIn(2) ? process.kill() : void member.close().catch(() => {}));
-    this.#members.push(end);
+    this.#members.set(member, process);
     member
       .run({
         handler: ({ partition, offset, value: bytes }) => {
@@ -144,9 +154,7 @@ export class Clients {
       })
       .catch((error: unknown) => {
         this.#trace(`a member gets ${String(error)}`);
-        if (!this.#members.includes(end)) return;
-        this.#members.splice(this.#members.indexOf(end), 1);
-        this.#cluster.clock.schedule(REJOIN_MS, () => this.#addMember());
+        if (this.#members.delete(member)) this.#cluster.clock.schedule(REJOIN_MS, () => this.#addMember());
       });
   }
 }

@@ -89,7 +89,8 @@ export class Machine {
     await this.node.running?.stop().catch((error: unknown) => signal.aborted || this.#onFailure(error));
     if (signal.aborted) return;
     this.node.running = null;
-    this.kill('process', downMs);
+    // After a clean stop, everything is on the disk.
+    this.kill(this.hasHadDiskFault ? 'process' : 'power', downMs);
   }
 
   async #start(): Promise<void> {

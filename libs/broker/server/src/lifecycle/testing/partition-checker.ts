@@ -45,6 +45,8 @@ export class PartitionChecker {
   readonly #idempotentValues = new Set<string>();
   /** By leader epoch: the last offset that was committed in it. */
   readonly #lastCommits = new Map<number, number>();
+  /** The brokers from which the partition has moved away. Each deletes its log when it learns of that. */
+  readonly #formerReplicas = new Set<number>();
   readonly #leaders = new Map<number, number>();
   readonly #progress = new Map<number, Progress & { readonly replica: ReadablePartition }>();
   /** The leader epoch at the last check, and the offset from which the appends in it are unchecked. */
@@ -78,17 +80,15 @@ export class PartitionChecker {
     // The log has been recovered, truncated or compacted.
     if (log.sizeBytes < before.sizeBytes) this.#verifyLog(replica, where);
     if (last === undefined || last === before || this.#brokers.lossyBrokers.has(broker)) return;
-    if (this.mayHaveLostRecords || this.mayHaveDuplicates) return;
+    if (this.mayHaveLostRecords || this.mayHaveDuplicates || this.#formerReplicas.has(broker)) return;
     assert(this.#holds(replica, last.highWatermark - 1), `a restart keeps the committed records: ${where}`);
   }
 
   onChange(previous: PartitionImage): void {
-    const isDirect = this.image.partitionEpoch === previous.partitionEpoch + 1;
-    // A broker deletes the log of a partition that has moved.
-    for (const id of this.#progress.keys()) {
-      if (!this.image.replicas.includes(id) || (!isDirect && this.#replica(id) === undefined))
-        this.#progress.delete(id);
-    }
+    const { leaderEpoch, replicas } = this.image;
+    for (const id of previous.replicas) if (!replicas.includes(id)) this.#formerReplicas.add(id);
+    if (this.mayHaveLostRecords || leaderEpoch !== previous.leaderEpoch) return;
+    this.#checkIsr(Math.max(-1, ...this.#lastCommits.values()), this.name);
   }
 
   /** R7: the leader waits for all ISR members that the controller knows, also if it has not heard of them yet. */

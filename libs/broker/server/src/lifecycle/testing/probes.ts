@@ -128,15 +128,19 @@ export class Probes {
     }
     offsets.sent += 1;
     if (await this.#commit(leader, OWN_GROUP, '', -1)) offsets.acknowledged = offsets.sent;
-    const group = (await this.#ask(leader, apis.describeGroups, 5, { groups: [GROUP] }))?.groups[0];
-    const member = group?.groupState === 'Stable' && this.#random.oneIn(2) ? group.members[0]?.memberId : undefined;
-    const isAccepted = await this.#commit(
-      leader,
-      GROUP,
-      member ?? 'former-member',
-      member === undefined ? 1 + this.#random.below(5) : 0,
-    );
-    assert(!isAccepted, 'only a member of the current generation commits offsets');
+    await this.#probeGenerations(leader);
+  }
+
+  /** Acts as a member that has been removed, or as a current member in a former generation. */
+  async #probeGenerations(broker: number): Promise<void> {
+    const group = (await this.#ask(broker, apis.describeGroups, 5, { groups: [GROUP] }))?.groups[0];
+    const current = group?.groupState === 'Stable' && this.#random.oneIn(2) ? group.members[0]?.memberId : undefined;
+    const generationId = current === undefined ? 1 + this.#random.below(5) : 0;
+    const member = { groupId: GROUP, memberId: current ?? 'former-member', generationId };
+    const isAccepted =
+      (await this.#commit(broker, GROUP, member.memberId, generationId)) ||
+      (await this.#ask(broker, apis.syncGroup, 4, { ...member, assignments: [] }))?.errorCode === ErrorCode.NONE;
+    assert(!isAccepted, `a group accepts only the members of its generation: ${JSON.stringify(member)}`);
   }
 
   async #commit(

@@ -148,6 +148,7 @@ async function converge(
   if (checker.errors.length > 0) return;
   for (const partition of partitions) partition.verifyReplicas();
   if (partitions.some(({ mayHaveLostRecords }) => mayHaveLostRecords)) return;
+  await until('each partition has one owner in the group', () => clients.hasEachPartitionOneOwner);
   await until('the group has read all records', () =>
     partitions.every((partition) => partition.topic !== TOPIC || clients.hasGroupRead(partition)),
   );
