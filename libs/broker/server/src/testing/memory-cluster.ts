@@ -23,6 +23,8 @@ const DEADLINE_MS = 60_000;
 const STEP_MS = 5;
 /** Turns of the event loop per step, so that promises of the nodes can continue. */
 const QUIET_TURNS = 3;
+/** More turns than any moment of a test needs. Reports nodes that repeat a request forever while no time passes. */
+export const MAX_TURNS = 100_000;
 
 export interface MemoryClusterOptions {
   readonly seed?: number;
@@ -256,8 +258,10 @@ export class MemoryCluster implements AsyncDisposable {
   }
 
   async #settle(): Promise<void> {
+    let turns = 0;
     for (let quiet = 0; quiet < QUIET_TURNS; quiet += 1) {
       while (this.turns.pending > 0) {
+        if (++turns > MAX_TURNS) throw new Error('the cluster does not settle');
         this.turns.end();
         await Promise.resolve();
       }

@@ -26,7 +26,7 @@ import { loadConfig } from '../../config/load.ts';
 import { ClusterChecker } from '../../lifecycle/testing/cluster-checker.ts';
 import type { PeerOutcome } from '../../network/peer-channel.ts';
 import type { BrokerServices } from '../../requests/services.ts';
-import { MemoryCluster, type MemoryClusterOptions } from '../../testing/memory-cluster.ts';
+import { MAX_TURNS, MemoryCluster, type MemoryClusterOptions } from '../../testing/memory-cluster.ts';
 import {
   type Fetched,
   type FetchPosition,
@@ -44,10 +44,6 @@ import type { Partition } from '../partition.ts';
 export const CONTROLLER = 100;
 const SCHEMA = controllerSchema(loadConfig({}).config);
 const LONG_SESSIONS = { 'broker.heartbeat.interval.ms': '3600000', 'broker.session.timeout.ms': '7200000' };
-/**
- * More turns than any test needs. Reports a follower that repeats the same request forever instead of waiting for it.
- */
-const MAX_TURNS = 20_000;
 
 /** A request, and its result once there is one. */
 export interface Pending<Result> {
