@@ -4,14 +4,16 @@ import { describe, expect, it } from 'vitest';
 import { CompactionModel } from '../testing/compaction-model.ts';
 
 const RUNS = Number(process.env['COMPACTION_RUNS'] ?? 20);
+/** They kill the mutants of the cleaner, whatever the seed of the property is. */
+const FIXED_SEEDS = Array.from({ length: 40 }, (_, index): [number] => [index + 1]);
 
 describe('a compacted log', () => {
   it('K10, C3, C5, C12: has the last committed value of each key and the same producers, whatever was written', {
-    timeout: 120_000 + 2000 * RUNS,
+    timeout: 200_000 + 2000 * RUNS,
   }, async () => {
     await fc.assert(
       fc.property(fc.noShrink(fc.nat()), (seed) => new CompactionModel(seed).run()),
-      { numRuns: RUNS },
+      { numRuns: FIXED_SEEDS.length + RUNS, examples: FIXED_SEEDS },
     );
   });
 
