@@ -61,15 +61,10 @@ export class SeatsCluster extends MemoryCluster {
   }
 
   /** Produces a record with acks=all. Returns its offset, or the error. */
-  produce(id: number, value: string) {
-    return this.wait(this.sendProduce(id, value));
-  }
-
-  /** Like `produce`, but does not advance the virtual time itself. */
-  async sendProduce(id: number, value: string) {
+  async produce(id: number, value: string) {
     const records = batchOf({ values: [value], timestamp: this.clock.now() });
     const request = produceRequest('seats', records, { timeoutMs: PRODUCE_TIMEOUT_MS });
-    const response = await this.send(id, apis.produce, 9, request);
+    const response = await this.request(id, apis.produce, 9, request);
     const [partitionResponse] = response.responses[0]?.partitionResponses ?? [];
     return { errorCode: partitionResponse?.errorCode ?? -1, baseOffset: partitionResponse?.baseOffset ?? -1 };
   }
