@@ -171,7 +171,7 @@ describe('the build context', () => {
       'libs/broker/server/src/requests/router.test.ts',
       'tests/repository/rules.test.ts',
       'load-tests/results/run.json',
-      'libs/testing/simulation/src/index.ts',
+      'libs/testing/test-services/src/index.ts',
     ];
     expect(unwanted.filter((file) => isSent(file))).toEqual([]);
   });

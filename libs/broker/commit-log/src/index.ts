@@ -20,7 +20,6 @@ export type {
   LocatedBatch,
   EpochEndOffset,
   FileRegion,
-  LeaderEpochEntry,
   LogRead,
   PartitionLog,
   ProducerSequence,

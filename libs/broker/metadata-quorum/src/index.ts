@@ -34,10 +34,8 @@ export {
 } from './controller/topic-name.ts';
 export * from './controller/scram-credentials.ts';
 export * from './controller/update-features.ts';
-export { minInsyncReplicas } from './controller/leadership-rules.ts';
 export * from './image/metadata-delta.ts';
 export * from './image/metadata-image.ts';
-export { applyRecords } from './image/image-draft.ts';
 export { imageRecords } from './image/image-records.ts';
 export * from './metadata-error.ts';
 export * from './metadata/quorum-controller.ts';

@@ -25,20 +25,17 @@ export {
 } from './fetch-params.ts';
 export type { FetcherEffect, FetcherIdentity } from './follower/fetcher-effects.ts';
 export { fetcherIdOf, fetcherName } from './follower/fetcher-assignment.ts';
-export type { ReplicaFetchRequest, FetchSettings } from './follower/fetch-request.ts';
+export type { FetchSettings } from './follower/fetch-request.ts';
 export type { FollowerEffect } from './follower/follower-effects.ts';
-export type { FetchedPartition, FollowerEvent, LogWriteResult } from './follower/follower-events.ts';
+export type { LogWriteResult } from './follower/follower-events.ts';
 export { PartitionFollower } from './follower/partition-follower.ts';
-export type { ReplicaFetchResponse, ReplicaFetcher } from './follower/replica-fetcher.ts';
+export type { ReplicaFetcher } from './follower/replica-fetcher.ts';
 export { type FetcherManagerEvent, ReplicaFetcherManager } from './follower/replica-fetcher-manager.ts';
 export {
   AlterPartitionManager,
-  type AlterPartitionRequestData,
-  type AlterPartitionResponseData,
   type AlterPartitionEffect,
   type AlterPartitionEvent,
 } from './isr/alter-partition-manager.ts';
-export type { IsrState } from './isr/in-sync-replicas.ts';
 export type { IsrProposal, IsrProposalResult } from './isr/isr-proposal.ts';
 export { lastCaughtUpTime, type ReplicaState } from './leader/replica-state.ts';
 export {
@@ -47,11 +44,10 @@ export {
   type ReplicaEffect,
   type ReplicaEvent,
 } from './partition-replica.ts';
-export { DelayedProduce, type ProducedPartition, type ProduceOutcome } from './produce/delayed-produce.ts';
-export type { EpochEndOffset, ReplicaLog } from './replica-log.ts';
+export { DelayedProduce, type ProduceOutcome } from './produce/delayed-produce.ts';
 export { type ReplicaStatus, type AssignmentEffect, AssignmentsManager } from './assignments-manager.ts';
 export type { CachedPartition, FetchedReplica } from './sessions/cached-partition.ts';
 export { DelayedFetches, type PartitionWatcher } from './sessions/delayed-fetches.ts';
-export type { FetchSession, SessionRequest } from './sessions/fetch-session.ts';
+export type { FetchSession } from './sessions/fetch-session.ts';
 export { FetchSessionCache } from './sessions/fetch-session-cache.ts';
 export { ReplicaInvariants } from './replica-invariants.ts';

@@ -10,9 +10,13 @@ import { WireProducer } from './testing/wire-producer.ts';
 describe('transactions on three brokers', () => {
   const first = Number(process.env['FAULT_SEED'] ?? 1);
   const seeds = Array.from({ length: Number(process.env['HISTORY_SEEDS'] ?? 1) }, (_, index) => first + index);
-  it.each([...seeds, 911_994])('F30: process each input exactly once under the faults of seed %i', { tags: 'long' }, async (seed) => {
-    expect(await simulate({ seed })).toMatchObject({ failure: null });
-  });
+  it.each([...seeds, 911_994])(
+    'F30: process each input exactly once under the faults of seed %i',
+    { tags: 'long' },
+    async (seed) => {
+      expect(await simulate({ seed })).toMatchObject({ failure: null });
+    },
+  );
 
   it('X10: count as late when they are open for much longer than any timeout', async () => {
     await using cluster = await TransactionCluster.create();
