@@ -23,7 +23,6 @@ function typeCheck(name: string, project: string): Step {
 }
 
 const lint = toolStep('lint', 'oxlint');
-const format = toolStep('format', 'biome', ['format', '.']);
 
 /** The slowest come first, so that none runs alone at the end. */
 export const staticChecks: readonly Step[] = [
@@ -33,14 +32,14 @@ export const staticChecks: readonly Step[] = [
   shortProgram('unused code', toolPath('knip'), '--no-progress'),
   ...browserChecks,
   typeCheck('types of the web pages', 'apps/web'),
-  format,
+  toolStep('format', 'biome', ['format', '.']),
 ];
 
 /** Those of `npm test`. The linter computes most types anyway, so it reports their errors in less time than tsc needs. */
-export const quickChecks: readonly Step[] = [toolStep('lint and types', 'oxlint', ['--type-check']), format];
+export const quickChecks: readonly Step[] = [toolStep('lint and types', 'oxlint', ['--type-check'])];
 
 /** Those of `npm run test:rest`. */
-export const remainingChecks: readonly Step[] = staticChecks.filter((step) => step !== lint && step !== format);
+export const remainingChecks: readonly Step[] = staticChecks.filter((step) => step !== lint);
 
 interface CruiseResult {
   readonly summary: {

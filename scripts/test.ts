@@ -1,4 +1,4 @@
-// `npm test`: lint, types and format, the build of the apps, and the quick tests. TEST_PART selects other tests and checks.
+// `npm test`: lint and types, the build of the apps, and the quick tests. TEST_PART selects other tests and checks.
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
