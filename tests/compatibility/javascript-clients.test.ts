@@ -63,7 +63,7 @@ describe.each(clients)('$name', ({ script, other, codecs }) => {
     checkOutcome(await runClientScenario(script, { ...scenario('idempotent'), idempotent: true }));
   });
 
-  it('K15: commits and aborts transactions with offsets, and is fenced by a successor', async () => {
+  it('K15: commits and aborts transactions with offsets, and is fenced by a successor', { tags: 'long' }, async () => {
     const outcome = await runClientScenario(script.replace('.ts', '-transactions.ts'), scenario('transactions'));
     expect(outcome).toMatchObject({ consumed: ['committed', 'last'], committed: { 0: 1 } });
   });

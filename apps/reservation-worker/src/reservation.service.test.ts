@@ -255,7 +255,7 @@ describe('reservation events', () => {
     expect(repository.applied).toEqual([[2]]);
   });
 
-  it('T7: share their transactions with the foreign records between them', async () => {
+  it('T7: share their transactions with the foreign records between them', { tags: 'long' }, async () => {
     const producer = client.producer();
     const seats = Array.from({ length: 40 }, (_, index) => index + 1);
     for (const seat of seats) {

@@ -1,3 +1,4 @@
+// @module-tag long
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it } from 'vitest';
 import { fakeShop } from '../testing/fake-shop.ts';

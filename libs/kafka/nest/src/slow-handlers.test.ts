@@ -1,3 +1,4 @@
+// @module-tag long
 import { ConsoleLogger, Inject, type Type } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ConsumedRecord, createClient, type KafkaClient, type TopicPartition } from '@seatlog/kafka-client';

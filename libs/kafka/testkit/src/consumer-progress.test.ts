@@ -39,7 +39,7 @@ async function forEach<Item>(items: AsyncIterable<Item>, body: (item: Item) => u
   for await (const item of items) await body(item);
 }
 
-describe('run() with a slow handler', () => {
+describe('run() with a slow handler', { tags: 'long' }, () => {
   it.each<[string, ConsumerOptions, number]>([
     ['an eager group', {}, 1],
     ['an eager group, with concurrency', {}, 4],

@@ -148,7 +148,7 @@ describe('PartitionTail', () => {
     write(20);
   });
 
-  it('uses smaller blocks if more partitions are busy than there are large ones', () => {
+  it('uses smaller blocks if more partitions are busy than there are large ones', { tags: 'long' }, () => {
     const cache = new TailCache(LIMIT_BYTES);
     const tails = Array.from({ length: 20 }, () => new PartitionTail(cache, () => Number.MAX_SAFE_INTEGER));
     let next = 0;

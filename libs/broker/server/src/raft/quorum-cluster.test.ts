@@ -1,3 +1,4 @@
+// @module-tag long
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import {
   DEFAULT_QUORUM_LIMITS,

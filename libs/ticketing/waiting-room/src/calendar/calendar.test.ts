@@ -1,3 +1,4 @@
+// @module-tag long
 import assert from 'node:assert/strict';
 import { type QueueRecord, type SaleTimes, WHOLE_SHOP } from '@seatlog/booking';
 import { SeededRandom } from '@seatlog/runtime/testing';
@@ -368,7 +369,6 @@ it('Q12, Q13, Q14: in six weeks, each start has its draw, no queue starves, nobo
 });
 
 it('Q12, Q13, Q14: the same holds in many more seasons, which have every transition', {
-  tags: 'long',
   timeout: 600_000,
 }, () => {
   expect(runSeasons(100, 20)).toEqual([
