@@ -52,7 +52,7 @@ export class SeedRun {
     const nemesis = new CoordinatorNemesis(cluster, this.#random, this.trace);
     const thrown: unknown[] = [];
     await steps(nemesis).catch((error: unknown) => thrown.push(error));
-    const [error] = [...cluster.nodes.flatMap(({ fatal }) => fatal), ...workload.errors, ...thrown];
+    const [error] = [...workload.errors, ...cluster.nodes.flatMap(({ fatal }) => fatal), ...thrown];
     assert(error === undefined || error instanceof Error);
     return {
       seed: this.#options.seed,
