@@ -13,7 +13,7 @@ export {
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';
-export { describeMachine, formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
+export { describeMachine, formatNumber, plural, settingText, simulatedIn } from './report/labels.ts';
 export { keptFiles, pageWithFigures } from './report/lab/kept-run.ts';
 export { reportFormats, terminalReport, writeReports } from './report/render-report.ts';
 export { processFaults } from './levels/sale/faults/sale-faults.ts';

@@ -60,8 +60,6 @@ const figureLabels: Readonly<Record<string, string>> = {
   leaderlessMs: 'time without a leader',
   unavailableMs: 'time without an acknowledgement',
   wholeMs: 'time until repaired',
-  placeP50Ms: 'p50 until a place',
-  placeP99Ms: 'p99 until a place',
   takeoverMs: 'time until the successor has caught up',
   isrShrinkMs: 'time until the ISR shrinks',
   coordinatorReadyMs: 'time until the coordinator responds',

@@ -6,7 +6,7 @@ import type { Level } from '../runner/subject.ts';
 import { type Matrix, MAX_ROUNDS } from './matrix.ts';
 import type { Dimension, Plan, PlannedAttempt, PlannedCell } from './plan.ts';
 import { defaultSettings, type Settings, type SettingValue } from './settings.ts';
-import { waitingFiguresOf } from './simulated-waiting.ts';
+import { hasWaiting } from './simulated-waiting.ts';
 
 const MAX_CELLS = 2000;
 const START_SECONDS = 5;
@@ -23,7 +23,7 @@ export function createPlan(matrix: Matrix, level: Level, external: ExternalServi
   const baseline = toCell(level.normalize(requested.baseline, external));
 
   const isScript = ['drill', 'replay', 'derived'].includes(matrix.level);
-  const ofWaiting = waitingFiguresOf({ cells });
+  const ofWaiting = hasWaiting(effective) ? ['p50Ms', 'p95Ms', 'p99Ms'] : [];
   // A load test has exactly its repeats. Theory is the reference for simulated waiting, so a single round of that
   // needs no measure of the noise.
   const hasTwin =

@@ -1,5 +1,4 @@
 /** Settings that add waiting instead of work. A busy processor hardly changes the figures that this waiting dominates. */
-import { type Plan, settingsOfCells } from './plan.ts';
 import type { Settings } from './settings.ts';
 
 /** Shorter waits disappear in the noise of a busy machine. */
@@ -9,10 +8,6 @@ type Waiting = Pick<Settings, 'work-per-seat' | 'replica-distance'>;
 
 export const hasWaiting = (cells: readonly Waiting[]): boolean =>
   cells.some((settings) => Math.max(settings['work-per-seat'], settings['replica-distance']) >= MIN_DOMINANT_MS);
-
-/** Returns the figures of the lab that simulated waiting dominates, the most important one first. */
-export const waitingFiguresOf = (plan: Pick<Plan, 'cells'>): readonly string[] =>
-  hasWaiting(settingsOfCells(plan)) ? ['p50Ms', 'p95Ms', 'p99Ms'] : [];
 
 /** Returns a phrase such as "50 ms of work per seat", or null if nothing is simulated. */
 export function simulatedText(cells: readonly Waiting[]): string | null {

@@ -1,5 +1,5 @@
 import type { Run } from '../run-folder/attempt.ts';
-import { cellsWithoutEffect, type LoadOutcome, outcomeOfRun } from '../statistics/load-figures.ts';
+import { type LoadOutcome, outcomeOfRun } from '../statistics/load-figures.ts';
 import { missedThresholds, type RunSummary } from '../statistics/summarize-run.ts';
 
 /** `THRESHOLD` means that all checks have passed, but the run has missed a threshold. */
@@ -18,7 +18,6 @@ export function exitCodeOf(summary: RunSummary): number {
   if (outcomes.includes(false) || attempts.some(({ violations }) => violations.length > 0)) return ExitCode.UNEXPECTED;
   if (outcomes.includes(null) || cells.some((cell) => cell.attempts.every(({ status }) => status === 'failed')))
     return ExitCode.NO_RESULT;
-  if (cellsWithoutEffect(summary).length > 0) return ExitCode.NO_RESULT;
   // A single measurement has no twin, so it can never get a better grade.
   if (plan.asks === 'speed' && plan.order.length > 1 && grade.name === 'worthless') return ExitCode.NOISY;
   return missedThresholds(summary).length > 0 ? ExitCode.THRESHOLD : ExitCode.OK;

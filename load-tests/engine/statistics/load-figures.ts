@@ -4,8 +4,6 @@ import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
 import type { Attempt, Run, ThresholdResult } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
 import { ackedPerSecond, figureOf } from './attempt-figures.ts';
-import type { Cell } from './cell.ts';
-import { mostSoldMsOf } from './most-sold.ts';
 import { NEVER_MS } from './numbers.ts';
 import { sum } from './sum.ts';
 
@@ -88,7 +86,6 @@ function ofAllFans({ buyers, figures }: Attempt, percent: number): number | unde
 /** Known only for a whole test. */
 const testReaders = {
   limitPerSecond: (attempt) => attempt.steps && (limitOf(attempt).held?.offeredPerSecond ?? 0),
-  mostSoldMs: mostSoldMsOf,
   buyers: ({ counts }) => counts.offered,
   payToTicketP50Ms: (attempt) => ofAllFans(attempt, 50),
   payToTicketP99Ms: (attempt) => ofAllFans(attempt, 99),
@@ -182,11 +179,6 @@ export function mainAttempt({ plan: { load }, attempts }: Pick<Run, 'plan' | 'at
 function wasInterrupted({ plan, attempts }: Omit<Run, 'capacities'>): boolean {
   if (attempts.some(({ status }) => status === 'failed')) return false;
   return attempts.length < plan.order.length || attempts.some(({ isInterrupted }) => isInterrupted);
-}
-
-/** The cells whose fault had no effect in any attempt. */
-export function cellsWithoutEffect({ cells }: { readonly cells: readonly Cell[] }): Cell[] {
-  return cells.filter(({ attempts }) => attempts.length > 0 && attempts.every(({ fault }) => fault?.noEffect));
 }
 
 /** A failed attempt has figures if only its check has failed. */

@@ -1,6 +1,5 @@
 /** Combines the attempts of a run into cells. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { waitingFiguresOf } from '../plan/simulated-waiting.ts';
 import type { Attempt, Capacity, Run } from '../run-folder/attempt.ts';
 import { isAsExpected, MAX_EXAMPLES, type Outcome, type VerdictName, verdictNames } from '../verdict.ts';
 import { figureNames, figureOf, isSpeed } from './attempt-figures.ts';
@@ -45,11 +44,10 @@ export function summarizeRun(run: Run, options: SummaryOptions = {}): RunSummary
   const showAnyway = options.showAnyway === true || plan.order.length === 1;
   const timedAttempts = grade.name !== 'worthless' ? quiet : showAnyway ? current : [];
 
-  const ofWaiting = waitingFiguresOf(plan);
   const attemptsFor = (name: string): readonly Attempt[] => {
     if (!isSpeed(name)) return measured;
-    if (ofWaiting.includes(name)) return current;
-    // The times that an experiment on correctness asks for depend on timeouts more than on the processor.
+    // The times that an experiment on correctness asks for depend on timeouts and simulated delays
+    // more than on the processor.
     return plan.asks === 'correctness' && plan.figures.includes(name) ? current : timedAttempts;
   };
   const names = new Set([...figureNames, ...measured.flatMap(({ figures }) => Object.keys(figures))]);

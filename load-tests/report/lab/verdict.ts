@@ -1,11 +1,9 @@
 /** States the results of a run of the lab in words. */
 import { isSettingName } from '../../engine/plan/matrix.ts';
 import { settingDefinitions } from '../../engine/plan/settings.ts';
-import { waitingFiguresOf } from '../../engine/plan/simulated-waiting.ts';
 import { hasLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
 import type { Cell, GradeName } from '../../engine/statistics/cell.ts';
 import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../../engine/statistics/difference.ts';
-import { cellsWithoutEffect } from '../../engine/statistics/load-figures.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { missedThresholds, type RunSummary } from '../../engine/statistics/summarize-run.ts';
 import type { VerdictName } from '../../engine/verdict.ts';
@@ -55,15 +53,10 @@ export function verdictOf(summary: RunSummary): string[] {
 }
 
 export function verdictHeadline(summary: RunSummary): Headline {
-  const { plan, cells } = summary;
+  const { cells } = summary;
   const attempts = attemptsOf(cells);
   const contradiction = contradictionHeadline(summary);
   if (contradiction !== null) return contradiction;
-  const [untested] = cellsWithoutEffect(summary);
-  if (untested !== undefined) {
-    const detail = `With ${cellLabel(plan, untested)}, ${untested.attempts[0]?.fault?.noEffect}.`;
-    return { text: 'The run is inconclusive, because a fault had no effect.', detail };
-  }
   const checked = DAMAGES.filter((name) => cells.some(({ verdict }) => name in verdict));
   const [damage, ...others] = checked.filter((name) => foundIn(cells, name) > 0);
   if (damage !== undefined) {
@@ -202,8 +195,7 @@ export function gradeSentences(summary: RunSummary, { isBrief = false } = {}): s
   const { plan, grade, mainFigures, timedAttempts } = summary;
   const showsSpeeds = mainFigures.some(isSpeed) || (!isBrief && timedAttempts.length > 0);
   const showsNoise = grade.name === 'worthless' && showsSpeeds;
-  const isOfWaiting = mainFigures.length > 0 && mainFigures.every((name) => waitingFiguresOf(plan).includes(name));
-  if (plan.asks !== 'speed') return showsNoise && !isOfWaiting ? [`Times include noise. ${grade.reason}`] : [];
+  if (plan.asks !== 'speed') return showsNoise ? [`Times include noise. ${grade.reason}`] : [];
   const speeds = `Speeds are ${grade.name === 'worthless' ? 'too noisy to compare' : grade.name}`;
   if (isBrief) return [`${speeds}. ${grade.reason}`];
   const meaning = showsNoise ? ', so do not quote them.' : gradeMeanings[grade.name];

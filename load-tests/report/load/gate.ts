@@ -132,7 +132,9 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
       ...conditionsOf('Before', before, earlier),
       ...conditionsOf('After', after, later),
       ...simulationNotes(before, after),
-      'A p99 rests on a few orders. It can fail the comparison, but does not leave it undecided.',
+      after.plan.load
+        ? 'A p99 rests on a few orders. It can fail the comparison, but does not leave it undecided.'
+        : 'The speeds of noisy attempts do not count.',
     ],
   };
 }
