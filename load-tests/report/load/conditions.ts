@@ -61,7 +61,7 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
     count > 0 && count < MIN_P99_SAMPLES && `A p99 is rough with fewer than ${formatNumber(MIN_P99_SAMPLES)} orders.`,
     ...notes,
     usageText(load?.target, attempt),
-    `${load?.target ? 'The buyers' : 'The shop and the buyers'} ran on ${describeMachine(fingerprint)}. The seed was ${seed}.`,
+    `${load?.target ? 'The buyers' : `The ${settings.service === undefined ? 'shop' : 'service'} and the buyers`} ran on ${describeMachine(fingerprint)}. The seed was ${seed}.`,
   ]);
 }
 

@@ -179,6 +179,12 @@ it('the headline of a rehearsal names the limits that it missed', () => {
   );
 });
 
+it('leaves out a column that no member has a figure for', () => {
+  const partitions = [{ name: '0', share: 1, records: 9, leader: null, acknowledgement: null, wait: null }];
+  const members = { workers: [], partitions, brokers: [], apis: [] };
+  expect(terminalReport(loadTest({ members }))).toMatch(/partition +records +share\n +0 +9 +100 %\n/);
+});
+
 it('gives declined cards as a reason only if they turned buyers away', () => {
   const reportOf = (turnedAway: number) =>
     terminalReport(

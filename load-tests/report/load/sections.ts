@@ -50,9 +50,18 @@ export function testSections(test: TestResult, maxRows: number): Section[] {
       notes: largestStages(test.stages),
     },
     timelineSection(test, maxRows),
-    ...memberSections(test, maxRows).map((section) => ({ ...section, isFolded: true })),
+    ...memberSections(test, maxRows).map((section) => ({
+      ...section,
+      table: withoutEmptyColumns(section.table),
+      isFolded: true,
+    })),
   ];
   return sections.filter(hasRows);
+}
+
+/** A user's own service, or a shop with one broker, does not reveal all figures of its members. */
+function withoutEmptyColumns(table: Table): Table {
+  return table.map((row) => row.filter((_, column) => table.slice(1).some((other) => other[column] !== '–')));
 }
 
 function factsOf(test: TestResult): Fact[] {
