@@ -74,8 +74,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
   const openNextEvent = async (): Promise<void> => {
     const venue = venues.shift();
     if (venue === undefined) return;
-    const opening = { bookingApiUrl, eventId: venue.event.eventId, seatId: venue.openingSeatId };
-    await placeOpeningOrder(opening, new Journal());
+    await placeOpeningOrder(bookingApiUrl, venue, new Journal());
     const job = { settings, bookingApiUrl, venues: { 'warm-up': venue, measurement: venue }, seed: 1 };
     await generator.call('prepare', { ...job, sessions: settings.crowd === 'off' ? SESSIONS : 0 });
     seatsLeft = venue.seatIds.length;

@@ -57,8 +57,8 @@ export interface ConfirmationPoint extends Partial<TicketPoint> {
   readonly confirmed: number;
   /** Accepted orders that were not decided at its end. */
   readonly backlog: number;
-  /** The longest time from an order to its confirmation. null if none was confirmed. */
-  readonly longestMs: number | null;
+  /** The longest time from an order to its confirmation. Only runs without the fields of `TicketPoint` need it. */
+  readonly longestMs?: number | null;
 }
 
 /** The settings of the shop during a sale. A running shop may not reveal them. */

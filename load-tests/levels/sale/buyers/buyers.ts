@@ -1,14 +1,13 @@
 /** The seam between the generator and a kind of buyers, of the shop or of a driver. The generator knows only when they arrive. */
-import type { JournalEntry } from '@seatlog/audit';
-import {
-  type ApiRequest,
-  type ApiResponse,
-  type BookingApi,
-  type Card,
-  type NoResponse,
-  type Order,
-  outcomeOf,
-  type PurchaseResult,
+import type { Journal } from '@seatlog/audit';
+import type {
+  ApiRequest,
+  ApiResponse,
+  BookingApi,
+  Card,
+  NoResponse,
+  Order,
+  PurchaseResult,
 } from '@seatlog/shop-client';
 import type { Arrival } from '../../../engine/generator/open-arrivals.ts';
 import type { SeriesPoint } from '../../../engine/run-folder/attempt.ts';
@@ -62,11 +61,13 @@ export interface BuyersOptions extends GeneratorPorts {
   readonly sessions: readonly string[];
   /** Has the connections that all buyers share. */
   readonly api: BookingApi;
-  readonly journal: JournalEntry[];
+  readonly journal: Pick<Journal, 'write'>;
   readonly tally: Tally;
   /** Once it returns true, buyers who wait give up, and those who think leave. */
   readonly isCalledOff: () => boolean;
   readonly onAccepted: (order: AcceptedOrder) => void;
+  /** Counts the end of an order in the shop. `waitedMs` is the part of `tookMs` before the request was sent. */
+  readonly onOrder: (result: PurchaseResult, tookMs: number, waitedMs?: number, isCancelled?: boolean) => void;
   /** Gets the time for which the queue may have to wait for the seats of an abandoned basket. */
   readonly onSeatsBlocked: (ms: number) => void;
   /** Ends the test, unless the target has accepted an order. */
@@ -87,43 +88,32 @@ export function countResponse(
   return options.tally.request(response, profiles[options.job.settings.profile].queues);
 }
 
-/** Gives one buyer a client whose responses are counted. `visit` returns why the buyer has failed, or null. */
-export async function withClient(
+/** Gives each buyer a client whose responses are counted. `shop` returns why the buyer has failed, or null. */
+export function withClients(
   options: BuyersOptions,
-  visit: (api: BookingApi) => Promise<string | null>,
-): Promise<GaveUp | null> {
+  shop: (api: BookingApi, visitor: Visitor) => Promise<string | null>,
+): Buyers {
   const { crowd, patience, profile } = options.job.settings;
   const mayLackSession = !profiles[profile].queues && options.sessions.length === 0;
-  let lastFailure: ApiResponse | NoResponse | undefined;
-  const api = options.api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response, request) => {
-    // That is how a buyer without a session learns that this shop needs one.
-    if (mayLackSession && response.body['code'] === 'SESSION_REQUIRED') return;
-    if (countResponse(options, response, request)) lastFailure = response;
-  });
-  const why = await visit(api);
-  if (crowd === 'on') void api.destroy();
-  return why === null ? null : { why, lastFailure };
+  async function visit(visitor: Visitor): Promise<GaveUp | null> {
+    let lastFailure: ApiResponse | NoResponse | undefined;
+    const api = options.api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response, request) => {
+      // That is how a buyer without a session learns that this shop needs one.
+      if (mayLackSession && response.body['code'] === 'SESSION_REQUIRED') return;
+      if (countResponse(options, response, request)) lastFailure = response;
+    });
+    const why = await shop(api, visitor);
+    if (crowd === 'on') void api.destroy();
+    return why === null ? null : { why, lastFailure };
+  }
+  return { visit };
 }
 
-/**
- * Counts the end of an order in the shop. `waitedMs` is the part of `tookMs` before the request was sent. `cancel` gives
- * an accepted order back, and returns whether the shop has accepted that.
- */
-export async function countOrder(
-  { tally, now, onAccepted }: BuyersOptions,
-  result: PurchaseResult,
-  tookMs: number,
-  waitedMs?: number,
-  cancel?: (order: Order) => Promise<boolean>,
-): Promise<void> {
-  tally.responded(outcomeOf(result), tookMs);
-  if (result.type !== 'accepted') return;
-  const { orderId, statusUrl, partitions, request, timing, requestMs, bankMs } = result.order;
+/** `tookMs` counts from the decision to order. */
+export function acceptedOrderOf(order: Order, acceptedAt: number, tookMs: number, waitedMs?: number): AcceptedOrder {
+  const { orderId, statusUrl, partitions, request, timing, requestMs, bankMs } = order;
   const { userId, idempotencyKey, seatIds } = request;
   const stepsMs = parseSteps(timing, requestMs, bankMs, waitedMs);
-  const acceptedAt = now();
   const times = { orderedAt: acceptedAt - Math.round(tookMs * 100) / 100, acceptedAt, stepsMs };
-  const api = parseApiName(timing);
-  const isCancelled = cancel && (await cancel(result.order));
-  onAccepted({ orderId, userId, ...times, seatIds, partitions, api, statusUrl, idempotencyKey, isCancelled });
+  return { orderId, userId, ...times, seatIds, partitions, api: parseApiName(timing), statusUrl, idempotencyKey };
 }

@@ -22,7 +22,7 @@ import { allTakenText } from '../../../engine/statistics/numbers.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
 import { eventIdsOf } from '../venue.ts';
-import { type Buyers, type BuyersOptions, countOrder, countResponse, type Visitor } from './buyers.ts';
+import { type Buyers, type BuyersOptions, countResponse, type Visitor } from './buyers.ts';
 import { countVisit, habitsOf } from './shoppers.ts';
 import type { GaveUp } from './tally.ts';
 import { chooseDate, TourDate } from './tour-date.ts';
@@ -84,7 +84,7 @@ export class Fans implements Buyers {
   }
 
   async visit({ userId, scheduledAt }: Visitor): Promise<GaveUp | null> {
-    const { clock, job, journal, tally, onSeatsBlocked } = this.#options;
+    const { clock, job, tally, onSeatsBlocked } = this.#options;
     // The time since the fan was due counts as waiting for the first screen.
     const lateMs = clock.monotonic() - scheduledAt;
     const failedSteps: FanStep[] = [];
@@ -111,8 +111,6 @@ export class Fans implements Buyers {
         wasDismissed = this.#isDismissed;
         return goesOn;
       },
-      journal: { write: (entry) => void journal.push(entry) },
-      onOrder: (result, tookMs) => void countOrder(this.#options, result, tookMs),
       onTime: (name, ms) => this.#record(date, name, name === 'firstScreen' ? ms + lateMs : ms),
       onAbandoned: ({ seats, heldUntil, now }) => {
         this.#take(seats.map(({ seatId }) => seatId));
@@ -124,7 +122,11 @@ export class Fans implements Buyers {
         lastFailure = countResponse(this.#options, response, required) ? response : undefined;
         if (lastFailure === undefined || failedSteps.includes(step)) return;
         if (failedSteps.push(step) === 1) this.#figures.errorFans += 1;
-        this.#countError(step, response);
+        this.#errors.getOrInsertComputed(step, () => ({
+          step,
+          fans: 0,
+          explanation: explainStep(step, response),
+        })).fans += 1;
       },
       onState: (next) => {
         this.#counts[state] -= 1;
@@ -190,8 +192,7 @@ export class Fans implements Buyers {
   }
 
   #record(date: TourDate, name: FanStep | FanWait, ms: number): void {
-    if (!this.#times.has(name)) this.#times.set(name, []);
-    this.#times.get(name)?.push(ms);
+    this.#times.getOrInsert(name, []).push(ms);
     if (name === 'turn') {
       this.#activity.entries += 1;
       date.turnsMs.push(ms);
@@ -208,12 +209,6 @@ export class Fans implements Buyers {
     if (this.#untaken.size > 0 || this.#allTakenMs !== undefined) return;
     this.#allTakenMs = ms;
     this.#options.emit({ type: 'progress', message: `${allTakenText(ms)}.` });
-  }
-
-  #countError(step: FanStep, response: ApiResponse | NoResponse): void {
-    const errors = this.#errors.get(step) ?? { step, fans: 0, explanation: explainStep(step, response) };
-    errors.fans += 1;
-    this.#errors.set(step, errors);
   }
 
   #countTickets(date: TourDate, seatIds: readonly string[]): void {

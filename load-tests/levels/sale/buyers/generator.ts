@@ -4,7 +4,7 @@
  */
 import type { JournalEntry } from '@seatlog/audit';
 import type { Clock, Timers } from '@seatlog/runtime';
-import { BookingApi, createSession, type SiteOptions } from '@seatlog/shop-client';
+import { BookingApi, createSession, outcomeOf, type SiteOptions } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../../engine/generator/arrival-schedule.ts';
 import { type Arrival, CONNECTIONS_PER_TURN, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
@@ -12,15 +12,15 @@ import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FanActivity } from '../../../engine/run-folder/rehearsal.ts';
 import type { SeatsOnSale } from '../venue.ts';
-import type { AcceptedOrder, Buyers, BuyersOptions } from './buyers.ts';
-import { DirectBuyers } from './direct-buyers.ts';
+import { type AcceptedOrder, acceptedOrderOf, type Buyers, type BuyersOptions } from './buyers.ts';
+import { directBuyers } from './direct-buyers.ts';
 import { drivenBuyers } from './driven-buyers.ts';
 import { DriverCalls } from './driver-calls.ts';
 import { Fans, type FansResult } from './fans.ts';
 import { parseMix, profiles } from './profiles.ts';
 import { QueueBuyers } from './queue-buyers.ts';
 import { SeatRequests } from './seat-requests.ts';
-import { Shoppers } from './shoppers.ts';
+import { shoppers } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
 
 /** Samples at most one order in this interval, so that polling does not add significant load. */
@@ -174,7 +174,8 @@ export class Generator {
     const options = this.#buyersOptions(phase, schedule.count, rate / (shard?.count ?? 1));
     const buyers = this.#createBuyers(options, saleStartsAt);
     // Those who send many requests through the shared connections need one only during each request.
-    const sharesConnections = settings.crowd === 'off' && (buyers instanceof Shoppers || buyers instanceof QueueBuyers);
+    const sharesConnections =
+      settings.crowd === 'off' && (settings.profile === 'page' || buyers instanceof QueueBuyers);
     const prefix = this.#job.buyerPrefix ?? options.eventId;
     const buyerOf = ({ index, scheduledAt }: Arrival) => ({
       userId: `${prefix}-${this.#earlierBuyers + index}`,
@@ -229,9 +230,9 @@ export class Generator {
     const { profile, 'warm-up': warmUpSeconds } = this.#job.settings;
     if (this.driver) return drivenBuyers(options, this.driver);
     if (profile === 'fans') return new Fans(options, saleStartsAt);
-    if (profile === 'page') return new Shoppers(options);
+    if (profile === 'page') return shoppers(options);
     const skipsQueue = options.isWarmUp && this.#earlierSeconds < ORDERING_SHARE * warmUpSeconds;
-    return profile === 'queue' && !skipsQueue ? new QueueBuyers(options) : new DirectBuyers(options);
+    return profile === 'queue' && !skipsQueue ? new QueueBuyers(options) : directBuyers(options);
   }
 
   #buyersOptions(phase: Phase, count: number, rate: number): BuyersOptions {
@@ -249,10 +250,18 @@ export class Generator {
       requests: profiles[settings.profile].shops ? [] : this.#requests[phase].take(count, rate),
       sessions: this.#sessions,
       api: this.#api,
-      journal: this.journal,
+      journal: { write: (entry) => void this.journal.push(entry) },
       tally: this.#tally,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
       onAccepted: (order) => this.#accepted(phase, order),
+      onOrder: (result, tookMs, waitedMs, isCancelled) => {
+        this.#tally.responded(outcomeOf(result), tookMs);
+        if (result.type !== 'accepted') return;
+        // A cancellation lies between the response and this call.
+        const acceptedAt =
+          this.#ports.now() - (isCancelled === undefined ? 0 : this.#ports.clock.monotonic() - result.order.acceptedAt);
+        this.#accepted(phase, { ...acceptedOrderOf(result.order, acceptedAt, tookMs, waitedMs), isCancelled });
+      },
       onSeatsBlocked: (ms) => (this.#seatsBlockedUntil = Math.max(this.#seatsBlockedUntil, this.#ports.now() + ms)),
       onNoShop: (error) => this.#acceptedAt === 0 && this.#mistake.reject(error),
     };

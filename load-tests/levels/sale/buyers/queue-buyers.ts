@@ -16,10 +16,9 @@ import {
   takePlace,
   waitForTurn,
 } from '@seatlog/shop-client';
-import { type Buyers, type BuyersOptions, countOrder, type Visitor, withClient } from './buyers.ts';
+import { type Buyers, type BuyersOptions, withClients } from './buyers.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import { countVisit } from './shoppers.ts';
-import type { GaveUp } from './tally.ts';
 
 /** Of this many buyers, one orders before its turn, one places two orders at once, and one reloads at the end. */
 const HABITS = 20;
@@ -41,6 +40,7 @@ type End = 'bought' | 'sold-out' | 'left' | 'error' | 'undecided';
 const FAILURES: Partial<Record<End, string>> = { error: 'they were never served', undecided: GAVE_UP.payment };
 
 export class QueueBuyers implements Buyers {
+  readonly visit: Buyers['visit'];
   readonly #options: BuyersOptions;
   readonly #seatMap: SeatMap;
   #orders = 0;
@@ -48,23 +48,20 @@ export class QueueBuyers implements Buyers {
   constructor(options: BuyersOptions) {
     this.#options = options;
     this.#seatMap = new SeatMap(options.api, options.eventId, new SeededRandom(options.seed));
-  }
-
-  /** The request of a buyer only determines the number of seats and the first card. */
-  visit({ userId, index, number }: Visitor): Promise<GaveUp | null> {
-    const { requests, tally } = this.#options;
-    return withClient(this.#options, async (api) => {
+    // The request of a buyer only determines the number of seats and the first card.
+    this.visit = withClients(options, async (api, { userId, index, number }) => {
+      const request = options.requests[index] as SeatRequest;
       const buyer = await this.#arrive(api, userId);
-      const end = buyer ? await this.#queueAndBuy(buyer, number % HABITS, requests[index] as SeatRequest) : 'error';
-      countVisit(tally, buyer?.hasQueued ?? false, end);
+      const end = buyer ? await this.#queueAndBuy(buyer, number % HABITS, request) : 'error';
+      countVisit(options.tally, buyer?.hasQueued ?? false, end);
       return FAILURES[end] ?? null;
-    });
+    }).visit;
   }
 
   async #arrive(api: BookingApi, userId: string): Promise<QueueBuyer | null> {
     const { clock, eventId, journal } = this.#options;
     const arrivedAt = clock.now();
-    const client = new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS });
+    const client = new Buyer(api, journal, { patienceMs: PATIENCE_MS });
     const { status, body } = await client.retry(() => api.createSession());
     if (status !== 201) return null;
     const session = String(body['session']);
@@ -72,7 +69,7 @@ export class QueueBuyers implements Buyers {
     let visitedAt: number | undefined;
     const onPlace = ({ number, state, queue: { queueId } }: Place): void => {
       if (queueId === null) visitedAt ??= clock.now();
-      else journal.push({ ...entry, at: clock.now(), visitedAt, queueId, number, state });
+      else journal.write({ ...entry, at: clock.now(), visitedAt, queueId, number, state });
     };
     return { api, client, eventId, session, userId, pause: client.pauseFor(), onPlace };
   }
@@ -130,7 +127,7 @@ export class QueueBuyers implements Buyers {
     const sentAt = clock.monotonic();
     const idempotencyKey = `${userId}-${this.#orders}`;
     const result = await client.order({ userId, eventId, idempotencyKey, seatIds, session, card });
-    await countOrder(this.#options, result, clock.monotonic() - sentAt);
+    this.#options.onOrder(result, clock.monotonic() - sentAt);
     return result;
   }
 }

@@ -6,9 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@seatlog/runtime/testing';
 import { Buyer, type Habits, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
 import { eventIdsOf } from '../venue.ts';
-import { type Buyers, type BuyersOptions, countOrder, type Visitor, withClient } from './buyers.ts';
+import { type Buyers, type BuyersOptions, withClients } from './buyers.ts';
 import { type Mix, parseMix } from './profiles.ts';
-import type { GaveUp, Tally } from './tally.ts';
+import type { Tally } from './tally.ts';
 
 /** How long a buyer repeats a request that fails. */
 const PATIENCE_MS = 5000;
@@ -25,35 +25,17 @@ export function countVisit(tally: Tally, hasQueued: boolean, end: string): void 
   tally.count('soldOutBuyers', Number(end === 'sold-out'));
 }
 
-export class Shoppers implements Buyers {
-  readonly #options: BuyersOptions;
-  readonly #habits: Habits;
-  readonly #random: SeededRandom;
-  readonly #seatMap: SeatMap;
-
-  constructor(options: BuyersOptions) {
-    const { api, eventId, seed } = options;
-    this.#options = options;
-    this.#habits = habitsOf(options);
-    this.#random = new SeededRandom(seed);
-    this.#seatMap = new SeatMap(api, eventId, new SeededRandom(seed + 1));
-  }
-
-  visit({ userId }: Visitor): Promise<GaveUp | null> {
-    const { journal, tally, isCalledOff } = this.#options;
-    const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
-    return withClient(this.#options, async (api) => {
-      const visit = new Visit({
-        ...this.#options,
-        buyer: new Buyer(api, { write: (entry) => void journal.push(entry) }, { patienceMs: PATIENCE_MS, pause }),
-        seatMap: this.#seatMap,
-        userId,
-        wish: wishOf(this.#habits, this.#random),
-        onOrder: (result, tookMs) => void countOrder(this.#options, result, tookMs),
-      });
-      const end = await visit.run();
-      countVisit(tally, visit.hasQueued, end.type);
-      return end.type === 'failed' ? end.reason : null;
-    });
-  }
+export function shoppers(options: BuyersOptions): Buyers {
+  const { eventId, seed, journal, tally, isCalledOff } = options;
+  const habits = habitsOf(options);
+  const random = new SeededRandom(seed);
+  const seatMap = new SeatMap(options.api, eventId, new SeededRandom(seed + 1));
+  const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
+  return withClients(options, async (api, { userId }) => {
+    const buyer = new Buyer(api, journal, { patienceMs: PATIENCE_MS, pause });
+    const visit = new Visit({ ...options, buyer, seatMap, userId, wish: wishOf(habits, random) });
+    const end = await visit.run();
+    countVisit(tally, visit.hasQueued, end.type);
+    return end.type === 'failed' ? end.reason : null;
+  });
 }

@@ -1,21 +1,26 @@
 /**
- * Asks each broker for the sizes of its logs several times a second, so that a report shows the one that pauses or
- * lags. The orders cannot show that, because with acks=all each of them waits for all brokers.
+ * Asks each broker several times a second for the leaders and the ISRs of the orders' partitions, and for the sizes of their
+ * logs. A report can then tell a failover from a broker that pauses or lags. The orders cannot show that, because with
+ * acks=all each of them waits for all brokers. Nor can the metadata alone, which names a dead broker as the leader until the
+ * session timeout has passed.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { reservationEvents } from '@seatlog/booking';
-import type { KafkaClient } from '@seatlog/kafka-client';
+import type { Admin, KafkaClient, PartitionDescription } from '@seatlog/kafka-client';
 import { formatAddress, systemSleep } from '@seatlog/runtime';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
-import { outagesOf, type StuckReplica } from '../measures/broker-outages.ts';
+import { type ClusterState, outagesOf, type StuckReplica } from '../measures/broker-outages.ts';
 import type { BrokerSigns, ShopSigns } from '../measures/measured-sale.ts';
 import { timesOf } from '../measures/order-stages.ts';
 import { connectTo } from './order-log.ts';
-import { PartitionObserver } from './partition-observer.ts';
 
-/** A short test needs many samples. Later ones are rarer, because each costs the shop's machine some CPU time. */
-const INTERVALS = { firstMs: 150, firstRounds: 40, laterMs: 430 };
+/** A broker that has not responded after this time is silent in this round. */
+const ROUND_MS = 250;
+/** Describing thousands of partitions that often would keep the brokers busy, so their rounds are longer. */
+const ROUND_MS_PER_PARTITION = 0.5;
 /** Enough for the longest test that the control room shows, and for the last hour of any other. */
-const MAX_ROUNDS = 10_000;
+const MAX_ROUNDS = 15_000;
+const MAX_STATES = 2000;
 const NAMES_INTERVAL_MS = 5000;
 const TIMEOUT_MS = 2000;
 /** An outage that is this much older than a period may still hold up its orders. */
@@ -38,22 +43,32 @@ export interface Round {
   readonly probes: ReadonlyMap<number, Probe>;
 }
 
+/** A client asks any broker that it knows for metadata, so each question to each broker has a client of its own. */
+interface Broker {
+  readonly id: number;
+  readonly forState: Admin;
+  readonly forSizes: Admin;
+  isAsked?: boolean;
+  hasFailed?: boolean;
+  /** Its latest response. A broker that has never responded may refuse the test, and is left out. */
+  partitions?: readonly PartitionDescription[];
+  probe?: Probe;
+}
+
 export class BrokerObserver implements AsyncDisposable {
   readonly #bootstrap: string;
-  readonly #frequentRounds: number;
+  readonly #topic: string;
   readonly #clients: KafkaClient[] = [];
   readonly #rounds: Round[] = [];
-  readonly #topic: string;
-  readonly #partitions: PartitionObserver;
+  /** Only the changes. */
+  readonly #states: ClusterState[] = [];
   readonly #stopping = new AbortController();
-  #workerNames: Record<number, string> = {};
+  readonly #workerNames: Record<number, string> = {};
+  #configs: Pick<ShopSigns, 'minInsyncReplicas' | 'sessionTimeoutMs'> = {};
 
-  /** A crowd leaves no CPU time for the frequent first samples. */
-  constructor(bootstrap: string, isCrowd = false, topic: string = reservationEvents.name) {
-    this.#topic = topic;
-    this.#partitions = new PartitionObserver(topic);
-    this.#frequentRounds = isCrowd ? 0 : INTERVALS.firstRounds;
+  constructor(bootstrap: string, topic: string = reservationEvents.name) {
     this.#bootstrap = bootstrap;
+    this.#topic = topic;
   }
 
   /** Brokers that cannot be reached, or that refuse these requests, are left out. */
@@ -63,14 +78,14 @@ export class BrokerObserver implements AsyncDisposable {
 
   signs(from: number, to: number): ShopSigns {
     const now = steadyNow();
-    const { states, configs } = this.#partitions;
+    const states = this.#states;
     const recent = this.#rounds.filter(({ at }) => at >= from - LOOK_BACK_MS);
     const during = recent.filter(({ at }) => at >= from && at <= to);
     return {
       workerNames: this.#workerNames,
-      ...configs,
+      ...this.#configs,
       states: states.filter((_, index) => (states[index + 1]?.at ?? now) >= from - LOOK_BACK_MS),
-      outages: outagesOf(states, stuckReplicas(recent), configs.minInsyncReplicas, now),
+      outages: outagesOf(states, stuckReplicas(recent), this.#configs.minInsyncReplicas, now),
       brokers: compareBrokers(during, now),
     };
   }
@@ -82,15 +97,22 @@ export class BrokerObserver implements AsyncDisposable {
 
   async #observe(): Promise<void> {
     const { signal } = this.#stopping;
-    const admin = this.#connect(this.#bootstrap).admin();
+    const admin = this.#connect(this.#bootstrap);
     const { brokers } = await admin.describeCluster({ signal });
     signal.throwIfAborted();
-    // A client asks any of its brokers for metadata, so a shared one would make all brokers look as slow as one.
-    const connectToEach = () => brokers.map((broker) => [broker.id, this.#connect(formatAddress(broker))] as const);
-    if (brokers.length > 1) this.#probeBrokers(connectToEach()).catch(() => undefined);
-    const admins = new Map(connectToEach().map(([id, client]) => [id, client.admin()]));
-    this.#partitions.observe(admins, signal).catch(() => undefined);
-    await this.#partitions.readConfigs(admin, brokers[0]?.id ?? 0);
+    const watched = brokers.map(({ id, ...address }) => {
+      return { id, forState: this.#connect(formatAddress(address)), forSizes: this.#connect(formatAddress(address)) };
+    });
+    this.#askInRounds(watched).catch(() => undefined);
+    // A config that the brokers do not reveal stays unknown.
+    const read = async (type: 'topic' | 'broker', name: string, config: string): Promise<number | undefined> => {
+      const [found] = await admin.describeConfigs([{ type, name, names: [config] }]).catch(() => []);
+      return Number(found?.entries.find((entry) => entry.name === config)?.value) || undefined;
+    };
+    this.#configs = {
+      minInsyncReplicas: await read('topic', this.#topic, 'min.insync.replicas'),
+      sessionTimeoutMs: await read('broker', String(brokers[0]?.id), 'broker.session.timeout.ms'),
+    };
     for (;;) {
       const [group] = await admin.describeGroups([WORKER_GROUP], { timeoutMs: TIMEOUT_MS }).catch(() => []);
       for (const { groupInstanceId, clientId, assignment } of group?.members ?? [])
@@ -99,35 +121,43 @@ export class BrokerObserver implements AsyncDisposable {
     }
   }
 
-  async #probeBrokers(clients: readonly (readonly [number, KafkaClient])[]): Promise<void> {
-    for (let count = 0; ; count += 1) {
+  async #askInRounds(brokers: readonly Broker[]): Promise<void> {
+    for (const { signal } = this.#stopping; ;) {
       const at = steadyNow();
-      const previous = this.#rounds.at(-1)?.probes;
-      const probes = clients.map(([id, client]) => {
-        const last = previous?.get(id);
-        return [
-          id,
-          last !== undefined && last.endedAt === undefined ? last : probe(client, this.#topic, id, at),
-        ] as const;
-      });
+      for (const broker of brokers) if (!broker.isAsked) void askForState(broker, this.#topic);
+      const probes = brokers.length > 1 ? brokers.map((one) => [one.id, probe(one, this.#topic, at)] as const) : [];
       if (this.#rounds.push({ at, probes: new Map(probes) }) > MAX_ROUNDS) this.#rounds.shift();
-      await systemSleep(count < this.#frequentRounds ? INTERVALS.firstMs : INTERVALS.laterMs, this.#stopping.signal);
+      const count = Math.max(0, ...brokers.map(({ partitions = [] }) => partitions.length));
+      await systemSleep(Math.max(ROUND_MS, ROUND_MS_PER_PARTITION * count), signal);
+      // After a pause of this process, timers run before the responses that have arrived meanwhile are read.
+      await systemSleep(1, signal);
+      const state = stateOf(brokers, at);
+      if (isDeepStrictEqual({ ...this.#states.at(-1), at }, state)) continue;
+      if (this.#states.push(state) > MAX_STATES) this.#states.shift();
     }
   }
 
-  #connect(brokers: string): KafkaClient {
+  #connect(brokers: string): Admin {
     const client = connectTo(brokers);
     this.#clients.push(client);
-    return client;
+    return client.admin();
   }
 }
 
-function probe(client: KafkaClient, topic: string, brokerId: number, sentAt: number): Probe {
-  const result: Probe = { sentAt };
+async function askForState(broker: Broker, name: string): Promise<void> {
+  broker.isAsked = true;
+  const [topic] = await broker.forState.describeTopics([name], { timeoutMs: TIMEOUT_MS }).catch(() => []);
+  if (topic !== undefined) broker.partitions = topic.partitions;
+  broker.hasFailed = topic === undefined;
+  broker.isAsked = false;
+}
+
+function probe(broker: Broker, topic: string, sentAt: number): Probe {
+  if (broker.probe !== undefined && broker.probe.endedAt === undefined) return broker.probe;
+  const result: Probe = (broker.probe = { sentAt });
   const partitions = Array.from({ length: PROBED_PARTITIONS }, (_, partition) => ({ topic, partition }));
-  void client
-    .admin()
-    .describeLogDirs([brokerId], { partitions, timeoutMs: TIMEOUT_MS })
+  void broker.forSizes
+    .describeLogDirs([broker.id], { partitions, timeoutMs: TIMEOUT_MS })
     .then((directories) => {
       const logs = directories.flatMap(({ replicas }) => replicas);
       result.sizes = new Map(logs.map(({ partition, sizeBytes }) => [partition, sizeBytes]));
@@ -135,6 +165,22 @@ function probe(client: KafkaClient, topic: string, brokerId: number, sentAt: num
     .catch(() => undefined)
     .finally(() => (result.endedAt = steadyNow()));
   return result;
+}
+
+/** A broker that is cut off reports an old state. The highest leader epoch counts, and among equals the leader's own word. */
+function stateOf(brokers: readonly Broker[], at: number): ClusterState {
+  const silent = brokers.flatMap(({ id, partitions, isAsked, hasFailed }) =>
+    partitions !== undefined && (isAsked || hasFailed) ? id : [],
+  );
+  const reports = brokers
+    .flatMap(({ id, partitions = [] }) =>
+      partitions.map((one) => ({ ...one, trust: silent.includes(id) ? 0 : id === one.leader ? 2 : 1 })),
+    )
+    .sort((a, b) => a.partition - b.partition || (b.leaderEpoch ?? 0) - (a.leaderEpoch ?? 0) || b.trust - a.trust);
+  const partitions = reports
+    .filter(({ partition }, index) => partition !== reports[index - 1]?.partition)
+    .map(({ partition, leader, isr, replicas }) => ({ partition, leader, isr, replicas: replicas.length }));
+  return { at, silent, partitions };
 }
 
 /** Pure. Returns nothing unless some broker has responded. */

@@ -26,7 +26,7 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     this.#names = names;
     if (brokers === undefined) return;
     this.client = connectTo(brokers);
-    if (names.topic !== undefined) this.#brokers = new BrokerObserver(brokers, false, names.topic);
+    if (names.topic !== undefined) this.#brokers = new BrokerObserver(brokers, names.topic);
   }
 
   async start(): Promise<void> {

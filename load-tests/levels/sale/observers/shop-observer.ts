@@ -70,7 +70,7 @@ export class ShopObserver implements AsyncDisposable {
   readonly #stopping = new AbortController();
 
   constructor(url: string, { databaseUrl, brokers, sharesMachine = false }: ObserverAccess, isCrowd = false) {
-    this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers, isCrowd);
+    this.#brokers = brokers === undefined ? undefined : new BrokerObserver(brokers);
     this.#url = url;
     this.#isLocal = sharesMachine || /^(127\.|localhost$|\[::1\])/.test(new URL(url).hostname);
     this.shortAcceptQueue = isCrowd && this.#isLocal ? shortAcceptQueue() : undefined;
@@ -233,12 +233,11 @@ function queuesIn(metrics: string): ReadonlyMap<string, QueueGauges> {
   const queues = new Map<string, QueueGauges>();
   for (const [, name, labels = '', value] of metrics.matchAll(QUEUE_GAUGE)) {
     const [, eventId = ''] = /event="([^"]+)"/.exec(labels) ?? [];
-    const queue = queues.get(eventId) ?? {};
+    const queue = queues.getOrInsert(eventId, {});
     if (name === 'admission_pace') queue.pace = Math.max(queue.pace ?? 0, Number(value));
     else if (name === 'admitted_buyers') queue.admitted = Math.max(queue.admitted ?? 0, Number(value));
     else if (name === 'waiting_buyers') queue.waiting = Math.max(queue.waiting ?? 0, Number(value));
     else if (value === '1') queue.limit ??= LIMIT_LABEL.exec(labels)?.[1];
-    queues.set(eventId, queue);
   }
   return queues;
 }

@@ -78,7 +78,7 @@ export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
     latencyMs: { fromSchedule, toConfirmation },
     figures: { ...figures, confirmP50Ms, confirmP95Ms, confirmP99Ms, confirmMaxMs, noTicketMs },
     confirmations: Array.from({ length }, (_, index) => ({
-      ...(timeline[index] ?? { second: index + 1, confirmed: 0, backlog: 0, longestMs: null }),
+      ...(timeline[index] ?? { second: index + 1, confirmed: 0, backlog: 0 }),
       ...ticketPointOf(bySecond.get(index + 1) ?? []),
     })),
   };

@@ -35,7 +35,7 @@ it('L19 a worker at half the rate leaves half of the orders in the backlog', () 
 it('L19 a frozen worker is a stall, and its seconds have no time to confirmation', () => {
   const { figures, timeline } = measure((acceptedAt) => (acceptedAt < 1000 ? acceptedAt + 20 : 31_000));
   expect(figures).toMatchObject({ stallMs: 29_990, maxBacklog: 80 });
-  expect(timeline[20]).toEqual({ second: 21, confirmed: 0, backlog: 80, longestMs: null });
+  expect(timeline[20]).toEqual({ second: 21, confirmed: 0, backlog: 80 });
 });
 
 it('orders without a decision stay in the backlog, which does not drain', () => {

@@ -63,12 +63,14 @@ interface Wait {
   readonly from: number;
   readonly to: number;
   readonly isDecided: boolean;
+  readonly isConfirmed?: boolean;
 }
 
 export function waitsOf(orders: readonly OrderTimes[], decisions: Decisions, { observedUntil }: Period): Wait[] {
   return orders.map(({ orderId, acceptedAt }) => {
-    const at = decisions.get(orderId)?.at;
-    return { from: acceptedAt, to: Math.max(acceptedAt, at ?? observedUntil), isDecided: at !== undefined };
+    const { at = observedUntil, isRejected } = decisions.get(orderId) ?? {};
+    const to = Math.max(acceptedAt, at);
+    return { from: acceptedAt, to, isDecided: isRejected !== undefined, isConfirmed: isRejected === false };
   });
 }
 
@@ -80,20 +82,18 @@ export function measureConfirmations(
 ): Confirmations {
   const { beganAt, sellingMs } = period;
   const waits = waitsOf(orders, decisions, period);
-  const confirmed = orders.flatMap((order) => {
-    const decision = decisions.get(order.orderId);
-    return decision === undefined || decision.isRejected ? [] : { ...order, at: decision.at };
-  });
-  const inTime = confirmed.filter(({ at, acceptedAt }) => at <= beganAt + sellingMs || at - acceptedAt <= PROMPT_MS);
+  const confirmed = waits.filter(({ isConfirmed }) => isConfirmed);
+  const inTime = confirmed.filter(({ from, to }) => to <= beganAt + sellingMs || to - from <= PROMPT_MS);
+  const peak = peakOf(waits);
   return {
     figures: {
       confirmedPerSecond: (1000 * inTime.length) / sellingMs,
       confirmed: confirmed.length,
-      maxBacklog: peakOf(waits).backlog,
-      ...drainOf(waits),
+      maxBacklog: peak.backlog,
+      ...drainOf(waits, peak.at),
       stallMs: Math.round(stallsOf(waits).reduce((max, { from, to }) => Math.max(max, to - from), 0)),
     },
-    timeline: timelineOf(waits, confirmed, beganAt),
+    timeline: timelineOf(waits, beganAt),
   };
 }
 
@@ -112,15 +112,14 @@ function peakOf(waits: readonly Wait[]): { readonly at: number; readonly backlog
 }
 
 /** The backlog has drained when the orders of its peak are decided, and so are the later ones that were not prompt. */
-function drainOf(waits: readonly Wait[]): { readonly drainMs?: number } {
-  const peak = peakOf(waits);
-  let end = peak.at;
+function drainOf(waits: readonly Wait[], peakAt: number): { readonly drainMs?: number } {
+  let end = peakAt;
   for (const { from, to, isDecided } of waits.toSorted((a, b) => a.from - b.from)) {
     if (from > end) break;
     if (!isDecided) return {};
-    if (from <= peak.at || to - from > PROMPT_MS) end = Math.max(end, to);
+    if (from <= peakAt || to - from > PROMPT_MS) end = Math.max(end, to);
   }
-  return waits.length === 0 ? {} : { drainMs: Math.round(end - peak.at) };
+  return waits.length === 0 ? {} : { drainMs: Math.round(end - peakAt) };
 }
 
 /** Returns the times in which orders waited and none was decided. */
@@ -138,28 +137,14 @@ export function stallsOf(waits: readonly Wait[]): Pick<Wait, 'from' | 'to'>[] {
 
 export const secondOf = (at: number, beganAt: number): number => Math.max(1, Math.ceil((at - beganAt) / 1000));
 
-function timelineOf(
-  waits: readonly Wait[],
-  confirmed: readonly (OrderTimes & { readonly at: number })[],
-  beganAt: number,
-): ConfirmationPoint[] {
+function timelineOf(waits: readonly Wait[], beganAt: number): ConfirmationPoint[] {
   const added = Map.groupBy(waits, ({ from }) => secondOf(from, beganAt));
   const removed = Map.groupBy(waits, ({ to, isDecided }) => (isDecided ? secondOf(to, beganAt) : null));
-  const confirmations = Map.groupBy(confirmed, ({ at, acceptedAt }) => secondOf(Math.max(at, acceptedAt), beganAt));
+  const length = waits.reduce((last, { to }) => Math.max(last, secondOf(to, beganAt)), 0);
   let backlog = 0;
-  return Array.from(
-    { length: waits.reduce((last, { to }) => Math.max(last, secondOf(to, beganAt)), 0) },
-    (_, index) => {
-      const second = index + 1;
-      const ofSecond = confirmations.get(second) ?? [];
-      const longestMs = ofSecond.reduce((max, { at, orderedAt }) => Math.max(max, at - orderedAt), 0);
-      backlog += (added.get(second)?.length ?? 0) - (removed.get(second)?.length ?? 0);
-      return {
-        second,
-        confirmed: ofSecond.length,
-        backlog,
-        longestMs: ofSecond.length > 0 ? Math.round(longestMs) : null,
-      };
-    },
-  );
+  return Array.from({ length }, (_, index) => {
+    const decided = removed.get(index + 1) ?? [];
+    backlog += (added.get(index + 1)?.length ?? 0) - decided.length;
+    return { second: index + 1, confirmed: decided.filter(({ isConfirmed }) => isConfirmed).length, backlog };
+  });
 }

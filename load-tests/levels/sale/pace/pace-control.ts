@@ -88,8 +88,6 @@ export class PaceControl implements AsyncDisposable {
 
   async #openQueue(eventId: string, pace: number | null): Promise<void> {
     const previous = await this.#request(pathOf(eventId));
-    if (previous.pace === undefined)
-      throw new Error('The shop is too old to take a pace. Upgrade it, or remove --pace.');
     if (previous.isPaused) throw new Error(`The queue of ${eventId} is paused. Resume it in the console.`);
     this.#previous.set(pathOf(eventId), { pace: previous.pace, maxPace: previous.maxPace });
     // Any limit keeps a queue open, as a set pace does.

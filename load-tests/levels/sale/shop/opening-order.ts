@@ -6,24 +6,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Journal } from '@seatlog/audit';
 import { CommandError, errorMessage } from '@seatlog/runtime';
 import { BookingApi, Buyer, type Order } from '@seatlog/shop-client';
+import type { Venue } from '../venue.ts';
 
 /** The shop asks for pauses of a second, which suit a crowd. The whole test waits for this buyer. */
 const MAX_PAUSE_MS = 50;
 
-export interface OpeningOrder {
-  readonly bookingApiUrl: string;
-  readonly eventId: string;
-  readonly seatId: string;
-}
-
-export async function placeOpeningOrder(order: OpeningOrder, journal: Journal): Promise<void> {
-  const { bookingApiUrl, eventId, seatId } = order;
+export async function placeOpeningOrder(bookingApiUrl: string, venue: Venue, journal: Journal): Promise<void> {
+  const { eventId } = venue.event;
   await using resources = new AsyncDisposableStack();
   const api = resources.adopt(new BookingApi(bookingApiUrl, 1), (one) => one.close());
   const pause = (ms: number): Promise<boolean> => sleep(Math.min(ms, MAX_PAUSE_MS), true);
-  await buySeat(new Buyer(api, journal, { pause }), `${eventId}-opening`, eventId, seatId).catch((error: unknown) => {
-    throw new CommandError(errorMessage(error));
-  });
+  await buySeat(new Buyer(api, journal, { pause }), `${eventId}-opening`, eventId, venue.openingSeatId).catch(
+    (error: unknown) => {
+      throw new CommandError(errorMessage(error));
+    },
+  );
 }
 
 /** Resolves when the order is confirmed. Its card is spared the faults of the provider, which are meant for the sale. */

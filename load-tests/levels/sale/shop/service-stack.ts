@@ -45,7 +45,10 @@ export class ServiceStack implements AsyncDisposable {
       'num.partitions': String(settings.partitions),
       'min.insync.replicas': String(settings['min-isr']),
     };
-    const servers = await startServers({ ...options, brokerProperties });
+    // The other steps of the shop's start do nothing here.
+    const onProgress: typeof options.onProgress = (progress) =>
+      /^(migrations|topics|seed)$/.test(progress.step) || options.onProgress?.(progress);
+    const servers = await startServers({ ...options, brokerProperties, onProgress });
     return new ServiceStack(context, settings, service, servers, port);
   }
 

@@ -10,28 +10,48 @@ interface ListedEvent {
   readonly saleStartsAt?: string | null;
 }
 
-interface TestEvent {
-  readonly free: readonly string[];
+interface TestEvents {
+  /** Of all events, in their order. */
+  readonly free: string[];
   /** Held or sold. */
-  readonly taken: readonly string[];
+  readonly taken: string[];
   /** Undefined if the sale had opened when the events were listed. */
   readonly saleStartsAt: number | undefined;
 }
 
-/** Returns the seats of all events, in their order. */
-export async function openTestEvents(api: BookingApi, target: string, eventIds: readonly string[]): Promise<TestEvent> {
+export async function openTestEvents(
+  api: BookingApi,
+  target: string,
+  eventIds: readonly string[],
+): Promise<TestEvents> {
   const events = await listEvents(api, target);
   const now = Date.now();
-  const first = await openTestEvent(api, events, eventIds[0], now);
-  const later = await Array.fromAsync(eventIds.slice(1), async (eventId) => {
-    const event = await openTestEvent(api, events, eventId, now);
-    if (event.saleStartsAt === first.saleStartsAt) return event;
-    throw new Error(
-      `The sales of ${eventIds[0]} and ${eventId} open at different times. Give them the same saleStartsAt.`,
-    );
-  });
-  const all = [first, ...later];
-  return { ...first, free: all.flatMap(({ free }) => free), taken: all.flatMap(({ taken }) => taken) };
+  const tests = events.filter(({ test }) => test === true).map(({ eventId }) => eventId);
+  const choices =
+    tests.length === 0 ? 'It has no test event.' : `Its test events: ${tests.slice(0, MAX_NAMED_EVENTS).join(', ')}.`;
+  if (eventIds.length === 0) throw new Error(`Choose an event of the shop with --event. ${choices}`);
+  const startOf = (id?: string) => Date.parse(events.find(({ eventId }) => eventId === id)?.saleStartsAt ?? '');
+  const [saleStartsAt, ...others] = eventIds.map(startOf).map((at) => (at > now ? at : undefined));
+  const [free, taken]: [string[][], string[][]] = [[], []];
+  for (const eventId of eventIds) {
+    if (!events.some((one) => one.eventId === eventId))
+      throw new Error(`The shop has no event "${eventId}" on sale. ${choices}`);
+    if (!tests.includes(eventId))
+      throw new Error(
+        `${eventId} is not a test event, and a load test buys real seats. Apply a copy of its file with another id and "test: true".`,
+      );
+    const seats = await api.seats(eventId);
+    if (seats.status !== 200)
+      throw new Error(`The seats of ${eventId} cannot be read: ${explain(reasonOf(seats) ?? '', seats)}.`);
+    const rows = seats.body['rows'] as readonly ListedRow[];
+    free.push(seatIdsIn(eventId, rows, '.'));
+    taken.push(seatIdsIn(eventId, rows, 'h'), seatIdsIn(eventId, rows, 's'));
+    if (free.at(-1)?.length === 0)
+      throw new Error(`${eventId} is sold out: it has no free seat. Use another test event.`);
+  }
+  if (others.some((at) => at !== saleStartsAt))
+    throw new Error(`The sales of ${eventIds.join(' and ')} open at different times. Give them the same saleStartsAt.`);
+  return { free: free.flat(), taken: taken.flat(), saleStartsAt };
 }
 
 async function listEvents(api: BookingApi, target: string): Promise<readonly ListedEvent[]> {
@@ -50,34 +70,4 @@ async function listEvents(api: BookingApi, target: string): Promise<readonly Lis
     );
   }
   return events as readonly ListedEvent[];
-}
-
-async function openTestEvent(
-  api: BookingApi,
-  events: readonly ListedEvent[],
-  eventId: string | undefined,
-  now: number,
-): Promise<TestEvent> {
-  const event = events.find((one) => one.eventId === eventId);
-  const tests = events.flatMap((one) => (one.test === true ? one.eventId : []));
-  const choices =
-    tests.length === 0 ? 'It has no test event.' : `Its test events: ${tests.slice(0, MAX_NAMED_EVENTS).join(', ')}.`;
-  if (eventId === undefined) throw new Error(`Choose an event of the shop with --event. ${choices}`);
-  if (event === undefined) throw new Error(`The shop has no event "${eventId}" on sale. ${choices}`);
-  if (event.test === undefined)
-    throw new Error(`The shop is too old to say whether ${eventId} is a test event. Upgrade it.`);
-  if (event.test !== true) {
-    throw new Error(
-      `${eventId} is not a test event, and a load test buys real seats. Apply a copy of its file with another id and "test: true".`,
-    );
-  }
-  const seats = await api.seats(eventId);
-  if (seats.status !== 200)
-    throw new Error(`The seats of ${eventId} cannot be read: ${explain(reasonOf(seats) ?? '', seats)}.`);
-  const rows = seats.body['rows'] as readonly ListedRow[];
-  const free = seatIdsIn(eventId, rows, '.');
-  const taken = [...seatIdsIn(eventId, rows, 'h'), ...seatIdsIn(eventId, rows, 's')];
-  if (free.length === 0) throw new Error(`${eventId} is sold out: it has no free seat. Use another test event.`);
-  const saleStartsAt = Date.parse(event.saleStartsAt ?? '');
-  return { free, taken, saleStartsAt: saleStartsAt > now ? saleStartsAt : undefined };
 }

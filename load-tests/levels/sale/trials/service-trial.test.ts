@@ -1,3 +1,4 @@
+// @module-tag long
 /** The mistakes that end a study before its sale. The commands are real, and the limits are shorter than usual. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

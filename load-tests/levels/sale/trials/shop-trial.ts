@@ -9,6 +9,8 @@ import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { CapacityStep, Measurement } from '../../../engine/run-folder/attempt.ts';
 import type { MeasurementListener } from '../../../engine/runner/subject.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
+import { fetchMetrics, metricValue } from '../../checks/metrics.ts';
 import type { LoadResult } from '../buyers/generator.ts';
 import { profiles } from '../buyers/profiles.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
@@ -18,7 +20,6 @@ import { statusInShop } from '../observers/order-status.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { ShopObserver } from '../observers/shop-observer.ts';
 import { storedDecisions, timesAfterTicket } from '../observers/stored-times.ts';
-import { WorkerCounters } from '../observers/worker-counters.ts';
 import { PROMPT_MS } from '../outcomes/confirmations.ts';
 import { setSwitches } from '../shop/api-switches.ts';
 import { placeOpeningOrder } from '../shop/opening-order.ts';
@@ -45,6 +46,8 @@ const POSTPONE_SALE = 'UPDATE events SET sale_starts_at = $2, revision = revisio
 const CATALOGUE_MS = 3000;
 /** A search for the pace opens the queue of each date before the first fan comes. */
 const OPEN_QUEUE_MS = 300;
+const WORKER_TIMEOUT_MS = 10_000;
+const DECISIONS = 'seatlog_reservation_decisions_total';
 const SAMPLE_CONNECTIONS = 4;
 const MAX_SESSIONS = 2000;
 /** Too few to open a queue. Only the warm-up uses them, because each buyer of a crowd creates its own session. */
@@ -58,7 +61,8 @@ export class ShopTrial extends SaleTrial {
   readonly #shop: SaleShop;
   readonly #endpoints: StackEndpoints;
   readonly #api: BookingApi;
-  readonly #workers: WorkerCounters;
+  /** The records that each worker has read twice. By process id, because the counters of a restarted worker start at 0. */
+  readonly #redelivered = new Map<number, number>();
   readonly #openingOrders = new Journal();
   #isWarm = false;
   #wasCounted = true;
@@ -70,9 +74,8 @@ export class ShopTrial extends SaleTrial {
     const { stack, venues } = (this.#shop = resources.use(shop));
     const { bookingApiUrl, databaseUrl, operatorSecret } = (this.#endpoints = stack.endpoints);
     this.sale = { bookingApiUrl, operatorSecret, eventIds: eventIdsOf(venues.measurement) };
-    this.#workers = new WorkerCounters(stack);
     this.faults = resources.use(new FaultInjector(stack, settings));
-    this.faults.beforeWorkerDies = () => this.#workers.readWorkers();
+    this.faults.beforeWorkerDies = () => this.#readWorkers();
     this.#api = resources.adopt(new BookingApi(bookingApiUrl, SAMPLE_CONNECTIONS), (one) => one.destroy());
     this.watcher = resources.use(new OrderWatcher(statusInShop(this.#api)));
     this.observer = resources.use(new ShopObserver(bookingApiUrl, stack.endpoints, settings.crowd === 'on'));
@@ -88,11 +91,7 @@ export class ShopTrial extends SaleTrial {
       await checkPartitions(client, reservationEvents.name, settings.partitions, 'Delete the topic');
     }
     if (settings.guards === 'none') await query(databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
-    await Promise.all(
-      Object.values(venues).map(({ event: { eventId }, openingSeatId: seatId }) =>
-        placeOpeningOrder({ bookingApiUrl, eventId, seatId }, this.#openingOrders),
-      ),
-    );
+    await Promise.all(Object.values(venues).map((one) => placeOpeningOrder(bookingApiUrl, one, this.#openingOrders)));
     for (const eventId of this.sale.eventIds.slice(1))
       await until(`${eventId} is on sale`, async () => (await this.#api.seats(eventId)).status === 200, context);
     // Creating sessions would take much of the time of a cell in a shared shop, so buyers reuse them after a second.
@@ -139,7 +138,7 @@ export class ShopTrial extends SaleTrial {
       const order = { orderId, userId, idempotencyKey, eventId: eventIdOf(seatIds[0] ?? '') };
       return isTerminal(status) ? ({ ...order, request: 'status', at, status } satisfies JournalEntry) : [];
     });
-    await this.#workers.readWorkers();
+    await this.#readWorkers();
     const { captureMs, mails } = await timesAfterTicket(this.#endpoints.databaseUrl, load, signal);
     const journal = [...this.#openingOrders.entries, ...(await this.generator.call('journal')), ...seen];
     const facts = await collectFacts(this.#endpoints, { journal, load, settings, signal }, waitMs);
@@ -149,7 +148,7 @@ export class ShopTrial extends SaleTrial {
       ...observed,
       ...checked,
       captureMs,
-      figures: { ...checked.figures, ...figures, ...mails, redeliveredEvents: this.#workers.redeliveredEvents },
+      figures: { ...checked.figures, ...figures, ...mails, redeliveredEvents: sum([...this.#redelivered.values()]) },
       violations: [...checked.violations, ...checkProfile(load, settings, venue.seatIds.length - figures.seatsSold)],
     };
   }
@@ -162,6 +161,15 @@ export class ShopTrial extends SaleTrial {
       // The opening order takes a seat of an event file. A generated hall has an extra one.
       hall: hallOf(definition ? [openingSeatId, ...seatIds] : seatIds),
     };
+  }
+
+  /** A worker that does not respond is omitted. */
+  async #readWorkers(): Promise<void> {
+    for (const { name, pid } of this.#shop.stack.processes.values()) {
+      if (!name.startsWith('reservation-worker')) continue;
+      const metrics = await fetchMetrics(this.#endpoints.apps[name] ?? '', WORKER_TIMEOUT_MS);
+      if (metrics !== '') this.#redelivered.set(pid, metricValue(metrics, DECISIONS, 'kind="duplicate"') ?? 0);
+    }
   }
 
   /** Closes the sale again after the opening order, so that fans can come early. */
