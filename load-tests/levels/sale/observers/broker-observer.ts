@@ -12,7 +12,7 @@ import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import { type ClusterState, outagesOf, type StuckReplica } from '../measures/broker-outages.ts';
 import type { BrokerSigns, ShopSigns } from '../measures/measured-sale.ts';
 import { timesOf } from '../measures/order-stages.ts';
-import { connectTo } from './order-log.ts';
+import { connectTo } from '../shop/order-log.ts';
 
 /** A broker that has not responded after this time is silent in this round. */
 const ROUND_MS = 250;

@@ -4,6 +4,7 @@ import type { ReservationStatus } from '@seatlog/contracts';
 import type { BookingApi } from '@seatlog/shop-client';
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { AcceptedOrder } from '../buyers/buyers.ts';
+import type { Decision, Decisions } from '../outcomes/confirmations.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
 
 /**
@@ -46,6 +47,18 @@ export async function readInto(order: SeenOrder, readStatus: ReadStatus): Promis
   Object.assign(order, { status, reason: reason ?? undefined, soldSeatIds, checkedAt: steadyNow() });
   if (status === 'CONFIRMED') order.wasConfirmed = true;
   return seats;
+}
+
+/** `isSeatTaken` says whether another buyer has the seat of a rejected order. */
+export function decisionsOf(orders: readonly SeenOrder[], isSeatTaken?: (order: SeenOrder) => boolean): Decisions {
+  const decisions = new Map<string, Decision>();
+  for (const order of orders) {
+    const { orderId, decidedAt: at, status } = order;
+    const isRejected = status === 'REJECTED';
+    if (at !== undefined)
+      decisions.set(orderId, { at, isRejected, isSeatTaken: isRejected && isSeatTaken?.(order) === true });
+  }
+  return decisions;
 }
 
 export function statusInShop(api: Pick<BookingApi, 'status'>): ReadStatus {

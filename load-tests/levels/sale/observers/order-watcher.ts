@@ -7,9 +7,9 @@
  */
 import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { AcceptedOrder } from '../buyers/buyers.ts';
-import { type Decisions, decisionsOf } from '../outcomes/confirmations.ts';
+import type { Decisions } from '../outcomes/confirmations.ts';
 import type { DecisionSource } from './decision-source.ts';
-import { readInto, type ReadStatus, type SeenOrder } from './order-status.ts';
+import { decisionsOf, readInto, type ReadStatus, type SeenOrder } from './order-status.ts';
 
 /** Each new order adds `perOrder` requests to those of a second. `rough` is for a caller that later reads the database. */
 const POLLING = {

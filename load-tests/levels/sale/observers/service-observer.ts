@@ -7,7 +7,7 @@ import { sum } from '../../../engine/statistics/sum.ts';
 import { readEndOffsets } from '../../checks/read-to-end.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
 import { BrokerObserver } from './broker-observer.ts';
-import { connectTo } from './order-log.ts';
+import { connectTo } from '../shop/order-log.ts';
 import type { SaleObserver } from './shop-observer.ts';
 
 const INTERVAL_MS = 1000;

@@ -1,6 +1,5 @@
 /** The second speed of a sale: how fast the accepted orders are confirmed, and how many of them wait. Pure. */
 import type { ConfirmationPoint } from '../../../engine/run-folder/attempt.ts';
-import type { SeenOrder } from '../observers/order-status.ts';
 
 /** An order that is confirmed within this time is not late, even if the selling has ended in between. */
 export const PROMPT_MS = 1000;
@@ -33,18 +32,6 @@ export interface Decision {
 
 /** By order id. */
 export type Decisions = ReadonlyMap<string, Decision>;
-
-/** `isSeatTaken` says whether another buyer has the seat of a rejected order. */
-export function decisionsOf(orders: readonly SeenOrder[], isSeatTaken?: (order: SeenOrder) => boolean): Decisions {
-  const decisions = new Map<string, Decision>();
-  for (const order of orders) {
-    const { orderId, decidedAt: at, status } = order;
-    const isRejected = status === 'REJECTED';
-    if (at !== undefined)
-      decisions.set(orderId, { at, isRejected, isSeatTaken: isRejected && isSeatTaken?.(order) === true });
-  }
-  return decisions;
-}
 
 export interface Period {
   readonly beganAt: number;

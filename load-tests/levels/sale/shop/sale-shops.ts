@@ -3,7 +3,7 @@ import { until } from '@seatlog/local-stack';
 import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
-import { connectTo, groupsOf } from '../observers/order-log.ts';
+import { connectTo, groupsOf } from './order-log.ts';
 import { setSwitches } from './api-switches.ts';
 import { readTour } from '../venue.ts';
 import {

@@ -12,7 +12,7 @@ import type { Phase } from '../buyers/generator.ts';
 import { isSpike, parseMix, parseShares, profiles } from '../buyers/profiles.ts';
 import { needs, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { BASKET_HOLD_MS } from '../buyers/seat-requests.ts';
-import { connectTo } from '../observers/order-log.ts';
+import { connectTo } from './order-log.ts';
 import { createTour, createVenue, type Venue } from '../venue.ts';
 
 /** The generator and the audit keep all orders in memory. */

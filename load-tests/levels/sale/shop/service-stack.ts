@@ -7,7 +7,7 @@ import { type Service, SET_UP } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../../engine/runner/subject.ts';
 import { serviceProcesses } from '../faults/sale-faults.ts';
-import { connectTo } from '../observers/order-log.ts';
+import { connectTo } from './order-log.ts';
 import { serverOptions } from './sale-stack.ts';
 import type { StartSteps } from './start-steps.ts';
 
@@ -32,6 +32,8 @@ export class ServiceStack implements AsyncDisposable {
   readonly #servers: Servers;
   readonly #own: CommandProcess[] = [];
   readonly #crash = Promise.withResolvers<never>();
+  /** Rejects when a process of the service exits. */
+  readonly crash = this.#crash.promise;
   readonly #stopping = new AbortController();
   #removeCreated = (): Promise<void> => Promise.resolve();
 
@@ -63,11 +65,6 @@ export class ServiceStack implements AsyncDisposable {
     this.#service = service;
     this.#servers = servers;
     this.#crash.promise.catch(() => undefined);
-  }
-
-  /** Rejects when a process of the service exits. */
-  get crash(): Promise<never> {
-    return this.#crash.promise;
   }
 
   /** Runs the set-up, starts the processes, and resolves when the API accepts connections. */

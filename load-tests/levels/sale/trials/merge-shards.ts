@@ -10,11 +10,10 @@ import type { Attempt, SeriesPoint } from '../../../engine/run-folder/attempt.ts
 import type { RunFolder } from '../../../engine/run-folder/run-folder.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import type { LoadResult } from '../buyers/generator.ts';
-import { addLoads, addNumbers, measureLoad } from '../measures/measure-load.ts';
+import { addLoads, addNumbers, measureLoad } from './measure-load.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
-import type { SeenOrder } from '../observers/order-status.ts';
-import { decisionsOf } from '../outcomes/confirmations.ts';
+import { decisionsOf, type SeenOrder } from '../observers/order-status.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import { outsideVerdict } from '../verdict/outside-check.ts';
 import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';

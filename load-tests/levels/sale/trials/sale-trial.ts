@@ -29,7 +29,7 @@ import { parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import type { FaultInjector } from '../faults/fault-injector.ts';
 import { fanTimeOf } from '../measures/fan-time.ts';
-import { addLoads, type LoadMeasurement, measureLoad } from '../measures/measure-load.ts';
+import { addLoads, type LoadMeasurement, measureLoad } from './measure-load.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import type { OrderWatcher } from '../observers/order-watcher.ts';

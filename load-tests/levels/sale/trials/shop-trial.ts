@@ -15,7 +15,7 @@ import type { LoadResult } from '../buyers/generator.ts';
 import { profiles } from '../buyers/profiles.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
-import { checkPartitions, connectTo } from '../observers/order-log.ts';
+import { checkPartitions, connectTo } from '../shop/order-log.ts';
 import { statusInShop } from '../observers/order-status.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { ShopObserver } from '../observers/shop-observer.ts';

@@ -6,7 +6,7 @@ import { errorMessage, systemSleep } from '@seatlog/runtime';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { readEndOffsets } from '../../checks/read-to-end.ts';
 import type { LoadResult } from '../buyers/generator.ts';
-import { connectTo } from '../observers/order-log.ts';
+import { connectTo } from '../shop/order-log.ts';
 import { PAYMENT_UNDECIDED } from '../outcomes/failures.ts';
 import { type Checked, saleVerdict } from './sale-verdict.ts';
 

@@ -97,8 +97,6 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
       examples: own.slice(0, MAX_EXAMPLES).map(({ message }) => message),
     };
   };
-  const reasons = outcomes.flatMap((outcome) => (outcome.type === 'unknown' ? outcome.reason : []));
-  const examples = [...new Set(reasons)].slice(0, MAX_EXAMPLES);
   const damages = Object.keys(damageRules) as Damage[];
   const others = found.filter((one) => !damages.some((damage) => isDamage(one, damage)));
   const lostOrderIds = new Set(found.flatMap((one) => (isDamage(one, 'lost') ? (one.ids[0] ?? []) : [])));
@@ -107,13 +105,7 @@ export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
     lostOrderIds,
     figures: { acceptedAfterLeaving },
     unfinished: { waiting: waiting.size, notConfirmed: 0 },
-    verdict: {
-      lost: outcomeOf('lost'),
-      duplicated: outcomeOf('duplicated'),
-      reordered: outcomeOf('reordered'),
-      oversold: outcomeOf('oversold'),
-      undecided: { found: reasons.length, examined: outcomes.length, expected: 'possible', examples },
-    },
+    verdict: Object.fromEntries(damages.map((damage) => [damage, outcomeOf(damage)])),
     violations: [...(waiting.size > 0 ? [waitingSentence(waiting.size)] : []), ...otherViolations(others)],
   };
 }
