@@ -48,6 +48,7 @@ export async function measureCrowds(rates: readonly number[], seconds: number): 
   const seats = rates.reduce((sum, rate) => sum + Math.ceil(rate * seconds), 0);
   await using sale = await startSale({
     seats,
+    maxSeatsPerEvent: seats,
     settings: CROWD,
     seatMap: true,
     console: {},

@@ -30,6 +30,7 @@ export interface SaleOptions
   /** Default: this one. It must be installed and built. */
   readonly checkout?: string | undefined;
   readonly seats: number;
+  readonly maxSeatsPerEvent?: number;
   readonly settings?: Partial<Settings>;
 }
 
@@ -58,9 +59,9 @@ export async function startShop(
 }
 
 export async function startSale(options: SaleOptions): Promise<Sale> {
-  const { checkout = repositoryRoot, seats, settings: changes, ...shopOptions } = options;
+  const { checkout = repositoryRoot, seats, maxSeatsPerEvent, settings: changes, ...shopOptions } = options;
   await using resources = new AsyncDisposableStack();
-  const seatsPerEvent = Math.min(seats, MAX_SEATS_PER_EVENT);
+  const seatsPerEvent = Math.min(seats, maxSeatsPerEvent ?? MAX_SEATS_PER_EVENT);
   const venues = Array.from({ length: Math.ceil(seats / seatsPerEvent) }, (_, index) =>
     createVenue(index === 0 ? EVENT_ID : `${EVENT_ID}-${index + 1}`, seatsPerEvent),
   );

@@ -10,11 +10,13 @@ export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'> & Outc
 export function measureLoad(load: LoadResult, ending: Omit<Ending, 'beganAt' | 'sellingMs'>): LoadMeasurement {
   const { seconds, beganAt, sellingMs, connectionLimit, generatorDelayP99Ms } = load;
   const outcomes = measureOutcomes(load, { ...ending, beganAt, sellingMs });
+  // If a buyer got no response, only an audit of the stores knows this figure.
+  const late = load.counts.undecided === 0 && { acceptedAfterLeaving: 0 };
   return {
     ...outcomes,
     seconds,
     counts: { ...load.counts, delivered: ending.decisions.size },
-    figures: { sellingMs, connectionLimit, ...load.figures, ...load.fans?.figures, ...outcomes.figures },
+    figures: { sellingMs, connectionLimit, ...late, ...load.figures, ...load.fans?.figures, ...outcomes.figures },
     failures: listFailures(load.failures, load.explanations),
     generatorDelayP99Ms,
   };

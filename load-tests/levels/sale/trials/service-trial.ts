@@ -74,7 +74,10 @@ export class ServiceTrial extends SaleTrial {
   /** An order that stays pending is lost, unless the log has records that the group has yet to read. */
   protected async check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
     const { settleMs } = this.plan;
-    this.context.onProgress(`checking ${load.orders.length} orders`, 'checking');
+    this.context.onProgress(
+      `checking ${load.orders.length} orders, with up to ${settleMs / 1000} s for each decision`,
+      'checking',
+    );
     let unread: number | null = null;
     for (let decided = -1, quietSince = 0; !(await this.#settle(signal)); decided = this.watcher.count()) {
       if (this.watcher.count() > decided) quietSince = performance.now() - settleMs;
@@ -218,7 +221,7 @@ export class ServiceTrial extends SaleTrial {
         if (status === 'REJECTED') throw new Error(`The trial order ${id} was rejected. Seat ${seat} must be free.`);
         problem =
           status === 'PENDING'
-            ? 'it is pending. Check that a worker reads the topic from its earliest offset'
+            ? 'it is pending. Check the route in status(), and that a worker reads the topic from its earliest offset'
             : status.problem;
       }
     };

@@ -35,6 +35,7 @@ it('asks again for a status that it could not read', async () => {
 it('L29 passes a sale in which one of two competitors is rejected', () => {
   expect(outsideVerdict([order('ann', '1', 'CONFIRMED'), order('bob', '1', 'REJECTED')], [])).toMatchObject({
     verdict: { lost: { found: 0 }, oversold: { found: 0 } },
+    figures: { seatsSold: 1, lateRejections: 1 },
     violations: [],
   });
 });

@@ -110,7 +110,10 @@ export function outsideVerdict(
     check: 'outside',
     lostOrderIds: new Set(lost.map(({ orderId }) => orderId)),
     unfinished: { waiting: null, notConfirmed: open.length },
-    figures: { lateRejections: orders.filter(({ status }) => status === 'REJECTED').length },
+    figures: {
+      seatsSold: new Set(orders.flatMap(({ soldSeatIds }) => soldSeatIds)).size,
+      lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
+    },
     verdict: {
       lost: lost.length === 0 && open.length + unknown.length > 0 ? { ...losses, found: null } : losses,
       oversold: outcome(doubleSales(ofBuyers), 'none'),
