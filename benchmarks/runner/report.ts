@@ -8,11 +8,6 @@ export const percent = (share: number): string => `${(share * 100).toFixed(0)} %
 export const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 export const thousands = (value: number): string => Math.round(value).toLocaleString('en');
 
-/** Returns the value that this share of the values lies below, or undefined if there are none. */
-export function percentile(values: readonly number[], share: number): number | undefined {
-  return values.toSorted((a, b) => a - b)[Math.floor(share * values.length)];
-}
-
 /** Aligns the first column on the left and the others on the right. */
 export function table(rows: readonly (readonly string[])[]): string {
   const widths = Array.from({ length: Math.max(...rows.map(({ length }) => length)) }, (_, column) =>

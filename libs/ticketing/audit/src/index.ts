@@ -10,6 +10,6 @@ export { collectWhenIdle, waitUntilIdle } from './collect/idle.ts';
 export { collectLocks } from './collect/lock-facts.ts';
 export { collectLog } from './collect/log-facts.ts';
 export type { AuditFacts } from './facts.ts';
-export { Journal, type JournalEntry, type ReservationOutcome, type StatusEntry } from './journal.ts';
+export { Journal, type JournalEntry, type ReservationOutcome } from './journal.ts';
 export { readJournal } from './read-journal.ts';
 export { type Rule, rules, type Violation } from './violation.ts';

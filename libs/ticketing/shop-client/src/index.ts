@@ -21,4 +21,4 @@ export { seatIdsIn, SeatMap } from './seat-map.ts';
 export { Site, type SiteOptions } from './site.ts';
 export { GAVE_UP, type Habits, Visit, type VisitEnd, wishOf } from './visit.ts';
 export { waitForSeatMap } from './wait-for-seat-map.ts';
-export { type QueueVisit, retryTransient, takePlace, waitForTurn } from './wait-for-turn.ts';
+export { type QueueVisit, takePlace, waitForTurn } from './wait-for-turn.ts';
