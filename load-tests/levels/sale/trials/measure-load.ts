@@ -29,9 +29,10 @@ export function addNumbers<Name extends string>(...all: Readonly<Record<Name, nu
   return Object.fromEntries(total) as Record<Name, number>;
 }
 
-function addLatencies(first: Latency, second: Latency): Latency {
-  const total = LatencyHistogram.decode(first.histogram ?? '');
-  total.add(LatencyHistogram.decode(second.histogram ?? ''));
+/** A decoded histogram cannot grow beyond its own range, so both go into a new one. */
+function addLatencies(...all: Latency[]): Latency {
+  const total = LatencyHistogram.empty();
+  for (const { histogram = '' } of all) total.add(LatencyHistogram.decode(histogram));
   return total.summary();
 }
 
