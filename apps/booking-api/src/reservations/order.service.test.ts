@@ -17,25 +17,9 @@ describe('reservation by token', () => {
 
   const recorded = (state: Partial<OrderState>): OrderState => ({
     orderId,
-    eventId: 'gala',
-    userId: 'ann',
     status: 'PENDING',
     reason: null,
-    createdAt: new Date(),
-    settledAt: null,
-    seats: [
-      {
-        seatId: seat(1),
-        reservationId: 'r1',
-        epoch: 1,
-        status: 'CONFIRMED',
-        reason: null,
-        price: PRICE,
-        currency: 'EUR',
-        recordedAt: new Date(),
-        source: { partition: 3, offset: 1841 },
-      },
-    ],
+    seats: [{ seatId: seat(1), status: 'CONFIRMED', reason: null, source: { partition: 3, offset: 1841 } }],
     ...state,
   });
 

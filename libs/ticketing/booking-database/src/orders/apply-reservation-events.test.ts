@@ -31,9 +31,11 @@ describe('applying reservation events', () => {
     expect(first.seatUpdates).toMatchObject([{ type: 'sold', seatId: seat(1), orderId: order.orderId, epoch: 1 }]);
     expect(await readOrder(fixture.database, order.orderId)).toMatchObject({
       status: 'CONFIRMED',
-      userId: 'ann',
-      seats: [{ seatId: seat(1), price: PRICE, source: { partition: 0, offset: 0 } }],
+      seats: [{ seatId: seat(1), source: { partition: 0, offset: 0 } }],
     });
+    expect(await fixture.database.selectFrom('reservations').select(['user_id', 'price']).execute()).toEqual([
+      { user_id: 'ann', price: PRICE },
+    ]);
   });
 
   it('T3: rejects and refunds the second buyer of a seat, and returns its owner', async () => {

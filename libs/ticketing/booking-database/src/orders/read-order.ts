@@ -5,25 +5,16 @@ import { anyOf } from '../connection/expressions.ts';
 
 export interface OrderState {
   readonly orderId: string;
-  readonly eventId: string;
-  readonly userId: string;
   readonly status: OrderStatus;
   readonly reason: EndReason | null;
   readonly paymentReference?: string | null;
-  readonly createdAt: Date;
-  readonly settledAt: Date | null;
   readonly seats: readonly OrderedSeat[];
 }
 
 export interface OrderedSeat {
   readonly seatId: string;
-  readonly reservationId: string;
-  readonly epoch: number;
   readonly status: ReservationStatus;
   readonly reason: EndReason | null;
-  readonly price: number;
-  readonly currency: string;
-  readonly recordedAt: Date;
   /** When the ticket was used at the door. */
   readonly admittedAt?: Date | null;
   /** The record that first mentioned the reservation; null if there was none. */
@@ -48,21 +39,12 @@ function selectRows(database: BookingDatabase, orderIds: readonly string[]) {
     .where('orders.id', '=', anyOf(orderIds))
     .select([
       'orders.id as order_id',
-      'orders.event_id',
-      'orders.user_id',
       'orders.status as order_status',
       'orders.reason as order_reason',
       'orders.payment_reference',
-      'orders.created_at',
-      'orders.settled_at',
-      'reservations.id as reservation_id',
       'reservations.seat_id',
-      'reservations.epoch',
       'reservations.status',
       'reservations.reason',
-      'reservations.price',
-      'reservations.currency',
-      'reservations.recorded_at',
       'reservations.admitted_at',
       'reservations.source_partition',
       'reservations.source_offset',
@@ -75,30 +57,17 @@ function toOrder(rows: Awaited<ReturnType<typeof selectRows>>): OrderState | nul
   const [order] = rows;
   if (order === undefined) return null;
   const seats = rows.flatMap((row): OrderedSeat[] => {
-    const {
-      reservation_id: reservationId,
-      seat_id: seatId,
-      epoch,
-      status,
-      price,
-      currency,
-      recorded_at: recordedAt,
-    } = row;
-    if (reservationId === null || seatId === null || epoch === null || status === null) return [];
-    if (price === null || currency === null || recordedAt === null) return [];
+    const { seat_id: seatId, status } = row;
+    if (seatId === null || status === null) return [];
     const { source_partition: partition, source_offset: offset, reason, admitted_at: admittedAt } = row;
     const source = partition === null || offset === null ? null : { partition, offset };
-    return [{ seatId, reservationId, epoch, status, reason, price, currency, recordedAt, admittedAt, source }];
+    return [{ seatId, status, reason, admittedAt, source }];
   });
   return {
     orderId: order.order_id,
-    eventId: order.event_id,
-    userId: order.user_id,
     status: order.order_status,
     reason: order.order_reason,
     paymentReference: order.payment_reference,
-    createdAt: order.created_at,
-    settledAt: order.settled_at,
     seats,
   };
 }
