@@ -27,15 +27,9 @@ import type {
 } from './partition-log.ts';
 import { ReadGuard } from './read/read-guard.ts';
 import { countDeletableSegments } from './retention/retention.ts';
+import type { CheckpointedOffsets } from './directory/directory-checkpoints.ts';
 import { checkFreeSpace } from './directory/free-space-check.ts';
 import { type OffsetRange, TimeLookup } from './read/time-lookup.ts';
-
-export interface InitialOffsets {
-  readonly logStartOffset: number;
-  readonly recoveryPoint: number;
-  readonly highWatermark: number;
-  readonly cleanedOffset: number | null;
-}
 
 /**
  * Writes the recovery point checkpoint. This must happen before a truncation, because the next start must not trust
@@ -61,7 +55,7 @@ export class UnifiedLog implements CleanableLog {
   #highWatermark: number;
   #isClosed = false;
 
-  constructor(components: LogComponents, start: InitialOffsets, saveRecoveryPoints: SaveRecoveryPoints) {
+  constructor(components: LogComponents, start: CheckpointedOffsets, saveRecoveryPoints: SaveRecoveryPoints) {
     const { environment, local, tail, epochs } = components;
     this.topic = local.identity.topic;
     this.partition = local.identity.partition;

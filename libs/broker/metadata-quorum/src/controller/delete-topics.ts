@@ -1,4 +1,4 @@
-import { ErrorCode, ZERO_UUID } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type ResponseData, ZERO_UUID } from '@seatlog/kafka-protocol';
 import type { MetadataImage } from '../image/metadata-image.ts';
 import { topicById } from '../image/metadata-image.ts';
 import type { RemoveTopicRecord } from '../records/metadata-record.ts';
@@ -11,13 +11,8 @@ export interface TopicToDelete {
   readonly topicId: string;
 }
 
-export interface DeletableTopicResult {
-  /** Null if the request has an unknown topic id. */
-  readonly name: string | null;
-  readonly topicId: string;
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-}
+/** `name` is null if the request has an unknown topic id. */
+export type DeletableTopicResult = ResponseData<typeof apis.deleteTopics>['responses'][number];
 
 export function deleteTopics(
   image: MetadataImage,

@@ -6,13 +6,13 @@
  * partition starts from the original replicas and drops adding replicas that it does not need. Cancelling restores the
  * original replicas.
  */
-import { type apis, ErrorCode, type RequestData } from '@seatlog/kafka-protocol';
+import { type apis, ErrorCode, type RequestData, type ResponseData } from '@seatlog/kafka-protocol';
 import type { MetadataImage, PartitionImage, TopicImage } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import type { ReplicaAssignment } from './replica-assignment.ts';
 import { isReassignmentInProgress, startReassignment, originalReplicas, targetReplicas } from './replica-assignment.ts';
 import type { ConfigSchema } from './config-schema.ts';
-import type { ControllerResult, ItemError } from './controller-result.ts';
+import type { ControllerResult } from './controller-result.ts';
 import { ApiError, findDuplicates, runForItem } from './controller-result.ts';
 import { leadershipRules } from './leadership-rules.ts';
 import { validateManualAssignment } from './manual-assignment.ts';
@@ -24,14 +24,7 @@ const MAX_REASSIGNMENTS_PER_REQUEST = 10_000;
 /** A partition whose `replicas` are null has its reassignment cancelled. */
 export type ReassignPartitionsRequest = RequestData<typeof apis.alterPartitionReassignments>;
 
-export interface ReassignPartitionResult extends ItemError {
-  readonly partitionIndex: number;
-}
-
-export interface ReassignTopicResult {
-  readonly name: string;
-  readonly partitions: readonly ReassignPartitionResult[];
-}
+export type ReassignTopicResult = ResponseData<typeof apis.alterPartitionReassignments>['responses'][number];
 
 export function reassignPartitions(
   image: MetadataImage,
@@ -128,14 +121,7 @@ function changeReassignment(
   return buildPartitionChange(topic.id, partition, { isr, assignment }, rules);
 }
 
-export interface OngoingPartitionReassignment extends ReplicaAssignment {
-  readonly partitionIndex: number;
-}
-
-export interface OngoingTopicReassignment {
-  readonly name: string;
-  readonly partitions: readonly OngoingPartitionReassignment[];
-}
+export type OngoingTopicReassignment = ResponseData<typeof apis.listPartitionReassignments>['topics'][number];
 
 export function ongoingReassignments(
   image: MetadataImage,

@@ -3,24 +3,15 @@
  * watermark. The response is sent when all partitions are complete. Internal topics get INVALID_TOPIC_EXCEPTION, and
  * topics that are only compacted get POLICY_VIOLATION.
  */
-import { apis, ErrorCode, type RequestOf } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode, type RequestOf, type ResponseData } from '@seatlog/kafka-protocol';
 import { isInternalTopic } from '@seatlog/metadata-quorum';
 import { gather } from '../coordination/gather.ts';
 import type { BrokerServices } from '../requests/services.ts';
 import { defineHandler } from '../requests/handler.ts';
 
-interface PartitionResult {
-  readonly partitionIndex: number;
-  readonly lowWatermark: number;
-  readonly errorCode: number;
-}
-
-interface TopicResult {
-  readonly name: string;
-  readonly partitions: PartitionResult[];
-}
-
 type Topic = RequestOf<typeof apis.deleteRecords>['topics'][number];
+type TopicResult = ResponseData<typeof apis.deleteRecords>['topics'][number];
+type PartitionResult = TopicResult['partitions'][number];
 
 export const deleteRecords = defineHandler(apis.deleteRecords, (services) => (request, _context, respond) => {
   const deleteTopic = ({ name, partitions }: Topic, topicDone: (result: TopicResult) => void): void => {

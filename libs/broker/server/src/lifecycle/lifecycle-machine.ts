@@ -17,7 +17,7 @@
  * Unlike Kafka, a broker sends a heartbeat as soon as it learns of a new controller, and every 100 ms while it waits to
  * be unfenced or to shut down.
  */
-import { ErrorCode, errorByCode } from '@seatlog/kafka-protocol';
+import { type apis, errorByCode, ErrorCode, type ResponseData } from '@seatlog/kafka-protocol';
 
 export type LifecycleState = 'starting' | 'recovery' | 'running' | 'controlled-shutdown' | 'stopped';
 
@@ -44,12 +44,7 @@ export interface RegistrationResponse {
   readonly brokerEpoch: number;
 }
 
-export interface HeartbeatResponse {
-  readonly errorCode: number;
-  readonly isCaughtUp: boolean;
-  readonly isFenced: boolean;
-  readonly shouldShutDown: boolean;
-}
+export type HeartbeatResponse = ResponseData<typeof apis.brokerHeartbeat>;
 
 export type LifecycleEffect =
   | { readonly type: 'send-registration'; readonly requestId: number; readonly previousBrokerEpoch: number }
