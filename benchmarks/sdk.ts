@@ -43,13 +43,8 @@ export interface SdkReport {
   readonly rounds: number;
   readonly seconds: number;
   readonly shapes: readonly ShapeReport[];
-  /** Records of 100 B in batches of 1,000 compared with single records. `article` is a constant that only released JSON needs. */
-  readonly batching: {
-    readonly batched: number;
-    readonly singles: number;
-    readonly ratio: number;
-    readonly article: 61;
-  } | null;
+  /** Records of 100 B in batches of 1,000 compared with single records. */
+  readonly batching: { readonly batched: number; readonly singles: number; readonly ratio: number } | null;
 }
 
 const RUN_TIMEOUT_MS = 120_000;
@@ -134,7 +129,7 @@ function batching(reports: readonly ShapeReport[]): SdkReport['batching'] {
   const batched = rateOf('produce-1000x100');
   const singles = rateOf('sequential-100');
   if (batched === undefined || singles === undefined) return null;
-  return { batched, singles, ratio: roundToHundredths(batched / singles), article: 61 };
+  return { batched, singles, ratio: roundToHundredths(batched / singles) };
 }
 
 function roundToHundredths(value: number): number {
