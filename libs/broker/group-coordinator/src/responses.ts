@@ -5,8 +5,6 @@ export interface JoinResponse extends ResponseData<typeof apis.joinGroup> {
   readonly type: 'join';
 }
 
-export type JoinResponseMember = JoinResponse['members'][number];
-
 export interface SyncResponse extends ResponseData<typeof apis.syncGroup> {
   readonly type: 'sync';
 }

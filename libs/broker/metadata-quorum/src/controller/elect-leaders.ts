@@ -10,7 +10,7 @@ import type { MetadataImage, PartitionImage, TopicImage } from '../image/metadat
 import { isActive, NO_LEADER } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import type { ConfigSchema } from './config-schema.ts';
-import type { ControllerResult, ItemError } from './controller-result.ts';
+import type { ControllerResult } from './controller-result.ts';
 import { ApiError, findDuplicates, runForItem } from './controller-result.ts';
 import { leadershipRules } from './leadership-rules.ts';
 import { buildPartitionChange } from './partition-change-builder.ts';
@@ -22,10 +22,6 @@ const MAX_ELECTIONS_PER_REQUEST = 10_000;
 
 /** `electionType` is one of `ElectionType`. If `topicPartitions` is null, it selects all partitions. */
 export type ElectLeadersRequest = RequestData<typeof apis.electLeaders>;
-
-export interface PartitionElectionResult extends ItemError {
-  readonly partitionId: number;
-}
 
 export type ElectLeadersResponse = ResponseData<typeof apis.electLeaders>;
 

@@ -30,13 +30,10 @@ type OfType<Type extends MetadataRecord['type']> = Extract<MetadataRecord, { rea
 
 export type RegisterBrokerRecord = OfType<'RegisterBrokerRecord'>;
 export type BrokerRegistrationChangeRecord = OfType<'BrokerRegistrationChangeRecord'>;
-export type TopicRecord = OfType<'TopicRecord'>;
 export type PartitionRecord = OfType<'PartitionRecord'>;
 export type PartitionChangeRecord = OfType<'PartitionChangeRecord'>;
 export type RemoveTopicRecord = OfType<'RemoveTopicRecord'>;
-export type ClearElrRecord = OfType<'ClearElrRecord'>;
 export type ConfigRecord = OfType<'ConfigRecord'>;
-export type ProducerIdsRecord = OfType<'ProducerIdsRecord'>;
 export type AccessControlEntryRecord = OfType<'AccessControlEntryRecord'>;
 export type UserScramCredentialRecord = OfType<'UserScramCredentialRecord'>;
 
