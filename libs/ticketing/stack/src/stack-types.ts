@@ -68,8 +68,6 @@ export interface StackOptions {
   readonly restores?: boolean;
   /** Number of brokers to start. Default 1. */
   readonly brokers?: number;
-  /** False starts only the servers. Default true. */
-  readonly hasApps?: boolean;
   /** Number of booking API processes, which share `bookingApiUrl`. Default 1. More need Linux. */
   readonly apis?: number;
   /** Number of reservation workers. Default 1. */
@@ -92,7 +90,8 @@ export interface StackOptions {
   readonly console?: Readonly<Record<string, string>>;
   /** Also starts the simulated payment provider, with these settings. The apps are told its `rateLimit`. */
   readonly paymentSimulator?: Readonly<Record<string, number | boolean>>;
-  readonly steps: StackSteps;
+  /** Without them, only the servers start. */
+  readonly steps?: StackSteps;
   /** Added to every app's environment. */
   readonly appEnvironment?: Readonly<Record<string, string>>;
   /** Added to every broker's properties. */

@@ -6,10 +6,8 @@ export interface Servers extends Pick<Stack, 'processes' | 'cluster' | typeof Sy
   readonly endpoints: ServiceEndpoints;
 }
 
-const nothing = (): Promise<void> => Promise.resolve();
-
 /** Starts PostgreSQL, Redis and the brokers as the shop has them, but without its tables, topics and apps. */
-export async function startServers(options: Omit<StackOptions, 'steps' | 'hasApps'>): Promise<Servers> {
+export async function startServers(options: Omit<StackOptions, 'steps'>): Promise<Servers> {
   await checkExternalServices(options.external ?? {});
-  return startStack({ ...options, hasApps: false, steps: { migrate: nothing, createTopics: nothing, seed: nothing } });
+  return startStack(options);
 }

@@ -42,11 +42,18 @@ const pidsIn = (dataDirectory: string): readonly number[] =>
 describe('startStack', () => {
   it('starts brokers that sync each record', async () => {
     const dataDirectory = folderOfTest();
-    const options = { dataDirectory, steps: withSteps(dataDirectory, {}).steps };
+    const options = { ...withSteps(dataDirectory, {}), durable: true, external: {} };
     await expect(startStack(options)).rejects.toThrow('aborted by the test');
     expect(readFileSync(join(dataDirectory, 'broker-1.properties'), 'utf8')).toContain(
       'log.flush.interval.messages=1\n',
     );
+  });
+
+  it('starts and announces only the servers if it has no steps', async () => {
+    const announced = new Set<string>();
+    const onProgress = ({ step }: StackProgress): unknown => announced.add(step);
+    await using stack = await startStack({ dataDirectory: folderOfTest(), durable: false, onProgress });
+    expect([announced, stack.endpoints.apps]).toEqual([new Set(['PostgreSQL', 'Redis', 'broker']), {}]);
   });
 
   it('runs the steps in order when the servers are ready, and leaves nothing running if a step fails', async () => {

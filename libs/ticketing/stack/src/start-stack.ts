@@ -133,15 +133,15 @@ class StackStarter {
       this.#brokersWithTopics(),
     ]);
     const services = { databaseUrl, redisUrl, brokers };
-    await this.#step('seed', () => this.#options.steps.seed(services, this.#dataDirectory));
+    const { steps } = this.#options;
+    if (steps) await this.#step('seed', () => steps.seed(services, this.#dataDirectory));
     const { OPERATOR_SECRET, DOOR_SECRET } = this.#options.appEnvironment ?? {};
     const secrets = {
       operatorSecret: OPERATOR_SECRET ?? this.#folder.secret('operator'),
       doorSecret: DOOR_SECRET ?? this.#folder.secret('door'),
     };
     const ports = await this.#httpPorts();
-    const { hasApps = true } = this.#options;
-    const apps = hasApps ? await this.#apps({ ...services, ...secrets }, brokerHttpUrls, ports) : {};
+    const apps = steps ? await this.#apps({ ...services, ...secrets }, brokerHttpUrls, ports) : {};
     const bookingApiUrl = localUrl(ports['booking-api']);
     const paymentSimulatorUrl = apps['payment-simulator'];
     const urls = { bookingApiUrl, apps, ...(paymentSimulatorUrl === undefined ? {} : { paymentSimulatorUrl }) };
@@ -192,7 +192,7 @@ class StackStarter {
       databaseUrl = server.url;
     }
     const url = databaseUrl;
-    await this.#step('migrations', () => steps.migrate({ databaseUrl: url }));
+    if (steps) await this.#step('migrations', () => steps.migrate({ databaseUrl: url }));
     return url;
   }
 
@@ -218,7 +218,7 @@ class StackStarter {
     if (external?.brokers !== undefined) {
       const { brokers } = external;
       const replicationFactor = brokers.split(',').length;
-      await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor }));
+      if (steps) await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor }));
       return { brokers, brokerHttpUrls: [] };
     }
     const { brokers: count = 1, ports, proxied = false, durable = true, syncs = durable } = this.#options;
@@ -238,7 +238,7 @@ class StackStarter {
     cluster.faults.distanceMs = this.simulated.replicaDistanceMs;
     for (const node of cluster.nodes) this.#parts.add(node.process, STOP_RANK.broker);
     const brokers = cluster.bootstrap;
-    await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor: count }));
+    if (steps) await this.#step('topics', () => steps.createTopics({ brokers, replicationFactor: count }));
     return { brokers, brokerHttpUrls: cluster.nodes.map((node) => node.httpUrl) };
   }
 
