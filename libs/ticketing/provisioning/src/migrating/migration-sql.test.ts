@@ -41,6 +41,7 @@ async function inRestore(files: readonly string[]): Promise<unknown[]> {
 describe.for<[string, string[], string[]]>([
   ['comments around its transaction', [`/* It's new. */ BEGIN; ${add(1)} COMMIT\n-- To undo this, drop it.`], ['1']],
   ['a nested comment', [`/* a /* b */ it's; ROLLBACK; */ BEGIN; ${add("'1'")} COMMIT`], ['1']],
+  ['a setting before its transaction', [`SET lock_timeout = '5s'; BEGIN; ${add(1)} COMMIT`], ['1']],
   ['no statement', ['-- Nothing.', ''], []],
   [
     'commands in strings',

@@ -23,12 +23,14 @@ export const RESET_SETTINGS = `
   END $$`;
 
 /**
- * Leaves out a BEGIN at the start of the file and a COMMIT at its end, so that the file and its row in `schema_migrations`
- * are committed together. The statements stay at the top level, where each gets its own `statement_timeout`.
+ * Leaves out the BEGIN of the file's first transaction and a COMMIT at its end, so that the file and its row in
+ * `schema_migrations` are committed together. The statements stay at the top level, where each gets its own
+ * `statement_timeout`.
  */
 export function sqlAtStart(text: string): string {
   const parts = splitStatements(text);
-  if (/^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(parts[0]?.code ?? '')) parts.shift();
+  const first = parts.findIndex(({ code }) => /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT)\b/.test(code));
+  if (/^(BEGIN|START TRANSACTION)\b[\w ,]*$/.test(parts[first]?.code ?? '')) parts.splice(first, 1);
   if (/^(COMMIT|END)( WORK| TRANSACTION)?$/.test(parts.at(-1)?.code ?? '')) parts.pop();
   // Each semicolon is on a new line, because a statement can end with a comment.
   return parts.map(({ sql }) => `${sql}\n;`).join('');
