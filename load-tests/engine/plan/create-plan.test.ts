@@ -75,6 +75,15 @@ describe('a plan', () => {
     expect(() => parseMatrixFile('a: 1\na: 2', 'f')).toThrow('f, line 2: "a" is set twice');
   });
 
+  it.each([
+    ['unclean.leader.election.enable', 'True', 'true'],
+    ['segment.bytes', '1e7', '10000000'],
+    ['segment.bytes', '10000000.0', '10000000'],
+  ])('reads %s: %s as YAML does', (name, text, value) => {
+    const { lists } = parseMatrix(parseMatrixFile(`topic: { ${name}: ${text} }`, 'f') as object);
+    expect(lists).toEqual([{ name: `topic.${name}`, values: [value] }]);
+  });
+
   it('drops a value of the baseline that the command line removes', () => {
     expect(parseMatrix({ acks: [1, 0], baseline: { acks: 1 } }, { acks: ['all'] }).baseline).toEqual({});
   });

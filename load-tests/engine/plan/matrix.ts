@@ -133,7 +133,10 @@ export const isSettingName = (name: string): name is SettingName => Object.hasOw
 /** Broker configs are written to a properties file, so a value must not contain a line break. */
 const configDefinition = { parse: parseConfigValue, accepts: 'printable text', levels };
 
+/** YAML and JSON can spell a boolean or a number in ways that a broker or the lab's checks do not know. */
 function parseConfigValue(text: string): string {
+  if (/^(true|false)$/i.test(text)) return text.toLowerCase();
+  if (/^(\d+(\.\d+)?e\+?\d\d?|\d+\.0|0x[\da-f]+)$/i.test(text)) return String(Number(text));
   if (/^[ -~]+$/.test(text)) return text;
   throw new InputError('INVALID_VALUE', `${quoted(text)} is not printable`, 'use one line of ASCII');
 }
