@@ -54,7 +54,7 @@ it('a crowd buys without sessions, and the observer of a test tells a paused bro
   const { bookingApiUrl, brokers } = stack.endpoints;
   const result = await load(`--crowd --target ${bookingApiUrl} --event gala --rate 10 --seconds 2 --patience 60`);
   expect(result).toMatchObject({
-    figures: { requests: 20, noResponseBuyers: 0, dropped: 0 },
+    figures: { requests: 20, noResponseBuyers: 0, dropped: 0, acceptedAfterLeaving: 0 },
     stages: expect.arrayContaining([expect.objectContaining({ id: 'arrival' })]),
   });
 
