@@ -3,6 +3,7 @@ export { commandLine } from './engine/plan/command-line.ts';
 export { Drill, type DrillContext, type DrillReport, type DrillSettings } from './levels/drill/drill.ts';
 export { drillLevel, drillSettings } from './levels/drill/drill-level.ts';
 export { fingerprint } from './engine/machine/fingerprint.ts';
+export { type Fitness, latestFitness, measureFitness } from './engine/machine/fitness.ts';
 export { type ExperimentFile, listExperiments, readExperiment } from './engine/plan/experiments.ts';
 export { parseMatrix, unknownName } from './engine/plan/matrix.ts';
 export { simulatedText } from './engine/plan/simulated-waiting.ts';
@@ -13,7 +14,7 @@ export {
   settingDefinitions,
   type Settings,
 } from './engine/plan/settings.ts';
-export { describeMachine, formatNumber, plural, settingText, simulatedIn } from './report/labels.ts';
+export { describeMachine, formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
 export { keptFiles, pageWithFigures } from './report/lab/kept-run.ts';
 export { reportFormats, terminalReport, writeReports } from './report/render-report.ts';
 export { processFaults } from './levels/sale/faults/sale-faults.ts';
@@ -22,8 +23,9 @@ export type { LabEvent } from './engine/run-folder/events.ts';
 export { callerPath, findRun, labDirectory, listRuns, RunFolder, STUDY_FILE } from './engine/run-folder/run-folder.ts';
 export { ExitCode, worstExitCode } from './engine/runner/exit-code.ts';
 export { maxOpenFiles } from './engine/machine/network-limits.ts';
+export { lockMachine } from './engine/runner/machine-lock.ts';
 export { levelOf, mergeShards, planRun, runLab } from './lab.ts';
-export { medianAndRange } from './engine/statistics/difference.ts';
+export { detectableDifference, medianAndRange } from './engine/statistics/difference.ts';
 export { summarizeRun } from './engine/statistics/summarize-run.ts';
 export { markdownTable, markdownText } from './report/text.ts';
 export { type Curve, type Stage } from './engine/generator/arrival-schedule.ts';

@@ -1,5 +1,4 @@
 /** Invents runs, for tests of statistics and reports. */
-import type { SeededRandom } from '@seatlog/runtime/testing';
 import type { Dimension, PlannedAttempt } from '../plan/plan.ts';
 import { defaultSettings, type Settings, type SettingValue } from '../plan/settings.ts';
 import type { Attempt, MachineNoise, Run } from '../run-folder/attempt.ts';
@@ -21,11 +20,6 @@ export const disturbed: Partial<Attempt> = {
   signs: ['generator', 'others'],
   machine: { ...quietMachine, othersShare: 0.45 },
 };
-
-/** Draws from the standard normal distribution, by the Box-Muller transform. */
-export function normal(random: SeededRandom): number {
-  return Math.sqrt(-2 * Math.log(1 - random.fraction())) * Math.cos(2 * Math.PI * random.fraction());
-}
 
 export function outcome(found: number | null, expected: Expectation = 'none'): Outcome {
   return { found, expected, examined: 10_000, examples: [] };

@@ -4,16 +4,10 @@ import { parseThreshold } from '../../engine/plan/load-plan.ts';
 import { defaultSettings, settingDefinitions } from '../../engine/plan/settings.ts';
 import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import type { FoundPace } from '../../engine/run-folder/rehearsal.ts';
+import { normal } from '../../engine/statistics/difference.ts';
 import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
-import {
-  disturbed,
-  normal,
-  outcome,
-  syntheticList,
-  syntheticRun,
-  withLatency,
-} from '../../engine/testing/synthetic-run.ts';
+import { disturbed, outcome, syntheticList, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
 import { defaultLimits } from '../../levels/sale/verdict/default-limits.ts';
 import { withEffect } from '../../levels/sale/verdict/sale-verdict.ts';
 import { faultLabel } from '../labels.ts';

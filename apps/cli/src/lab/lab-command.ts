@@ -2,6 +2,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { listExperiments, listRuns, type RunFolder } from '@seatlog/load-tests';
 import type { Context } from '../context.ts';
 import { addDrillCommand } from './drill-command.ts';
+import { addFitCommand } from './fit-command.ts';
 import { addReportCommands } from './report-commands.ts';
 import { addRunCommands } from './run-command.ts';
 import { addScenarioCommand } from './scenario-command.ts';
@@ -22,6 +23,7 @@ export function addLabCommands(lab: CommandUnknownOpts, context: Context): void 
   addRunCommands(lab, context);
   addListCommand(lab, context);
   addReportCommands(lab, context);
+  addFitCommand(lab, context);
   addScenarioCommand(lab, context);
   addDrillCommand(lab, context);
 }

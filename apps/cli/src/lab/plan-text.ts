@@ -1,4 +1,12 @@
-import { levelOf, type Plan, plural, simulatedText } from '@seatlog/load-tests';
+import {
+  detectableDifference,
+  type Fitness,
+  formatPercent,
+  levelOf,
+  type Plan,
+  plural,
+  simulatedText,
+} from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
 import { cellText, formatDuration } from '../load/progress-text.ts';
 
@@ -17,7 +25,17 @@ export function planText({ question, level, cells, order, rounds, estimatedSecon
   ].join('');
 }
 
-export function dryRunText(plan: Plan): string {
+export function dryRunText(plan: Plan, fitness: Fitness | null): string {
   const cells = plan.cells.length === 1 ? [] : [...plan.cells.map(({ cell }) => `  ${cellText(cell)}`), ''];
-  return [planText(plan), ...cells, ...plan.notes, ''].join('\n');
+  const sensitivity = plan.asks === 'speed' ? [sensitivityText(fitness, plan.rounds)] : [];
+  return [planText(plan), ...cells, ...plan.notes, ...sensitivity, ''].join('\n');
+}
+
+export function sensitivityText(fitness: Fitness | null, rounds: number): string {
+  if (fitness === null) return 'Run seatlog lab fit to see which differences this machine can show.';
+  const difference = detectableDifference(fitness.spread, rounds);
+  const effort = `With ${plural(rounds, 'round')} and the measured noise of ${formatPercent(fitness.spread)}`;
+  return difference === null
+    ? `${effort}, a run cannot show differences. Use more --repeats.`
+    : `${effort}, nine of ten runs find a difference of ${formatPercent(difference)}.`;
 }

@@ -7,6 +7,8 @@ import {
   ExitCode,
   type ExperimentFile,
   findRun,
+  labDirectory,
+  latestFitness,
   listExperiments,
   listRuns,
   listStudies,
@@ -80,7 +82,7 @@ export function addRunCommands(lab: CommandUnknownOpts, context: Context): void 
 async function run(context: Context, request: RunRequest): Promise<number> {
   const plan = planOf(context, request);
   if (request.dryRun) {
-    context.print(request.json ? `${JSON.stringify(plan)}\n` : dryRunText(plan));
+    context.print(request.json ? `${JSON.stringify(plan)}\n` : dryRunText(plan, latestFitness(labDirectory())));
     return 0;
   }
   if ((plan.cells.length > MAX_UNCONFIRMED_CELLS || plan.estimatedSeconds > MAX_UNCONFIRMED_SECONDS) && !request.yes) {
