@@ -16,7 +16,8 @@ export {
 } from './engine/plan/settings.ts';
 export { describeMachine, formatNumber, formatPercent, plural, settingText, simulatedIn } from './report/labels.ts';
 export { keptFiles, pageWithFigures } from './report/lab/kept-run.ts';
-export { reportFormats, terminalReport, writeReports } from './report/render-report.ts';
+export { compareRuns, terminalComparison } from './report/lab/compare-runs.ts';
+export { renderComparison, reportFormats, terminalReport, writeReports } from './report/render-report.ts';
 export { processFaults } from './levels/sale/faults/sale-faults.ts';
 export { ticketingLevel } from './levels/sale/ticketing-level.ts';
 export type { LabEvent } from './engine/run-folder/events.ts';

@@ -1,6 +1,7 @@
 /** A report as a page. Its first screen has the verdict and the main chart. */
 import type { RunSummary } from '../engine/statistics/summarize-run.ts';
-import { labCharts } from './lab/charts.ts';
+import { intervalChart, labCharts } from './lab/charts.ts';
+import { type Comparison, comparisonReport } from './lab/compare-runs.ts';
 import { labReport } from './lab/sections.ts';
 import { chartsOfTest, type Scope, stageCharts, ticketChart } from './load/charts.ts';
 import { type LoadResult, markOf } from './load/result.ts';
@@ -48,6 +49,18 @@ export function htmlLabReport(summary: RunSummary): Markup {
     tablesOf(report.sections, others.length > 0 && section('Further charts', '', panels(others))),
     conditionsOf(report),
     repetition(report),
+  ]);
+}
+
+export function htmlComparison(comparison: Comparison): Markup {
+  const { before, after, earlierCells } = comparison;
+  const title = `${before.plan.run} → ${after.plan.run}`;
+  const report = comparisonReport(comparison);
+  const [first, rest, notes] = verdictOf(report);
+  const charts = after.mainFigures.map((name) => intervalChart(after, name, earlierCells));
+  return page(title, title, html`<h1>${first}</h1><p class="lead">${rest}</p><div class="quiet">${notes}</div>`, [
+    charts.length > 0 && section('Charts', '', panels(charts)),
+    tablesOf(report.sections),
   ]);
 }
 

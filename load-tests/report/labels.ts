@@ -146,9 +146,13 @@ export function cellLabel({ dimensions }: Plan, { settings }: PlannedCell, witho
   return names.map((name) => `${name}=${settingText(name, settings[name])}`).join(' ') || 'all attempts';
 }
 
-export function describeMachine({ cores, cpu, memoryGiB, system, node, commit, changed }: Plan['fingerprint']): string {
-  const code = commit === null ? 'unknown commit' : `commit ${commit.slice(0, 7)}${changed ? ' with changes' : ''}`;
-  return `${plural(cores, 'core')} (${cpu}), ${memoryGiB} GiB, ${system}, Node.js ${node}, ${code}`;
+export function describeCommit({ commit, changed }: Plan['fingerprint']): string {
+  return commit === null ? 'unknown commit' : `commit ${commit.slice(0, 7)}${changed ? ' with changes' : ''}`;
+}
+
+export function describeMachine(fingerprint: Plan['fingerprint']): string {
+  const { cores, cpu, memoryGiB, system, node } = fingerprint;
+  return `${plural(cores, 'core')} (${cpu}), ${memoryGiB} GiB, ${system}, Node.js ${node}, ${describeCommit(fingerprint)}`;
 }
 
 const brokerFaultLabels: Readonly<Record<string, string>> = {

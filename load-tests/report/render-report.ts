@@ -1,6 +1,7 @@
 import { jsonLines, type StoredRun } from '../engine/run-folder/run-folder.ts';
 import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
 import { csvOfRows } from './csv.ts';
+import type { Comparison } from './lab/compare-runs.ts';
 import { cellRows, labReport } from './lab/sections.ts';
 import { resultJson, resultRows } from './load/data.ts';
 import { type LoadResult, loadResultOf } from './load/result.ts';
@@ -59,6 +60,10 @@ function filesOf({ markup, charts = [] }: Markup): Files {
     'report.html': markup,
     ...Object.fromEntries(charts.map(({ title, svg }) => [`charts/${nameOf(title)}.svg`, svg])),
   };
+}
+
+export async function renderComparison(comparison: Comparison): Promise<string> {
+  return (await pages()).htmlComparison(comparison).markup;
 }
 
 /** The lab leaves out the tables that its page folds away. */

@@ -37,10 +37,9 @@ export function changesBetween(
   to: readonly Attempt[],
   names: readonly string[],
   design: Design,
-  read: (name: string, attempt: Attempt) => number | undefined = valueOf,
 ): Change[] {
   const measured = (attempts: readonly Attempt[], name: string): number[] =>
-    attempts.flatMap((one) => read(name, one) ?? []);
+    attempts.flatMap((one) => valueOf(name, one) ?? []);
   const known = names.filter((name) => [from, to].every((side) => measured(side, name).length > 0));
   const ofFigures = { ...design, questions: design.questions * known.length };
   return known.map((name): Change => {

@@ -1,6 +1,7 @@
 /** The charts of the lab. */
 import * as Plot from '@observablehq/plot';
 import type { Attempt } from '../../engine/run-folder/attempt.ts';
+import type { Cell } from '../../engine/statistics/cell.ts';
 import type { RunSummary } from '../../engine/statistics/summarize-run.ts';
 import { capitalize, cellLabel, faultLabel, figureLabel, formatMs, formatNumber, formatValue } from '../labels.ts';
 import { html, type Markup } from '../markup.ts';
@@ -27,11 +28,22 @@ export function labCharts(summary: RunSummary): Markup[] {
   return [...(cells.length > 1 ? names.map((name) => intervalChart(summary, name)) : []), ...timelines(summary)];
 }
 
-function intervalChart({ plan, cells, noise }: RunSummary, name: string): Markup {
-  const rows = cells.flatMap((cell) => (cell.figures[name] ? { ...cell.figures[name], y: cellLabel(plan, cell) } : []));
+/** With `earlierCells`, each cell has a row for an earlier run, and one for this run. */
+export function intervalChart(
+  { plan, cells, noise }: RunSummary,
+  name: string,
+  earlierCells?: ReadonlyMap<string, Cell>,
+): Markup {
+  const rowOf = (cell: Cell | undefined, y: string) => (cell?.figures[name] ? [{ ...cell.figures[name], y }] : []);
+  const rows = cells.flatMap((cell) => {
+    const label = cellLabel(plan, cell);
+    return earlierCells
+      ? [...rowOf(earlierCells.get(cell.cell), `${label}, before`), ...rowOf(cell, `${label}, after`)]
+      : rowOf(cell, label);
+  });
   const [min, max] = [Math.min(...rows.map(({ low }) => low)), Math.max(...rows.map(({ high }) => high))];
   const isLogarithmic = min > 0 && max / min > MAX_LINEAR_RATIO;
-  const baseline = rows.filter(({ word }) => word === 'baseline').map(({ median }) => median);
+  const baseline = rows.filter(({ word }) => word === 'baseline' && !earlierCells).map(({ median }) => median);
   const factor = 1 + (noise[name] ?? 0);
   const format = (value: number): string => formatValue(name, value);
   const marks = [
@@ -52,7 +64,7 @@ function intervalChart({ plan, cells, noise }: RunSummary, name: string): Markup
   const note =
     name === 'capacityPerSecond'
       ? 'The dot is the highest rate that held. The line ends at the first rate that was too high.'
-      : 'The dot is the median, and the line the range of the attempts. A grey band is the noise around the baseline.';
+      : `The dot is the median, and the line the range of the attempts.${earlierCells ? '' : ' A grey band is the noise around the baseline.'}`;
   const options: Plot.PlotOptions = {
     height: ROW_HEIGHT * rows.length + 24,
     marginTop: 0,

@@ -4,9 +4,10 @@ import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
 import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
 import { htmlLabReport } from '../html.ts';
-import { compareStudies, terminalStudyComparison } from '../load/study-gate.ts';
-import { renderReport, terminalReport } from '../render-report.ts';
+import { compareStudies } from '../load/study-gate.ts';
+import { renderComparison, renderReport, terminalReport } from '../render-report.ts';
 import { markdownLayout } from '../text.ts';
+import { compareRuns, terminalComparison } from './compare-runs.ts';
 import { keptFiles, MAX_KEPT_BYTES, pageWithFigures } from './kept-run.ts';
 import { labReport } from './sections.ts';
 
@@ -114,28 +115,42 @@ it('quotes the names of cells in CSV, and leaves unknown verdicts empty', async 
   expect(files['cells.csv']).toContain('\r\n2030-01-01-example,"acks=1,fault=none",1,none,quotable,5,,0,');
 });
 
-describe('L20 a comparison of two runs', () => {
+describe('a comparison', () => {
   const before = syntheticRun(matrix);
-  const withAcks1 = (attempt: Partial<Attempt>) =>
-    compareStudies(
-      before,
-      syntheticRun(matrix, ({ acks }) => (acks === '1' ? attempt : {})),
-    );
+  const slower = (fingerprint: Partial<Run['plan']['fingerprint']>): Run => {
+    const run = syntheticRun({ acks: ['1', '0'] }, () => withLatency(3));
+    return { ...run, plan: { ...run.plan, fingerprint: { ...run.plan.fingerprint, ...fingerprint } } };
+  };
 
-  it.each<[string, Partial<Attempt>, number, RegExp]>([
-    ['no change', {}, 0, /no figure was found worse/],
-    ['a millisecond more', withLatency(3), 99, /--acks 1 --fault none: .* p50 latency from 2 ms to 3 ms/],
-    ['a loss that must not happen', { verdict: { lost: outcome(4) } }, 1, /4 records were lost/],
-    ['a loss that the settings allow', { verdict: { lost: outcome(4, 'possible') } }, 0, /lost +0 +20/],
-    ['another rate', { rate: 500, ...withLatency(3) }, 2, /rate 1000 → 500/],
-    ['only noisy attempts', { ...disturbed, ...withLatency(3) }, 2, /Undecided.*Other programs used 45 %/s],
-  ])('with %s', (_, attempt, exitCode, text) => {
-    const comparison = withAcks1(attempt);
-    expect([comparison.exitCode, terminalStudyComparison(comparison)]).toEqual([exitCode, expect.stringMatching(text)]);
+  it('of a run with itself shows no difference', () => {
+    const words = compareRuns(large, large).after.cells.flatMap(({ figures }) =>
+      Object.values(figures).map(({ word }) => word),
+    );
+    expect(new Set(words)).toEqual(new Set(['no difference shown']));
+  });
+
+  it('matches cells by their settings, and names both commits', async () => {
+    const comparison = compareRuns(before, slower({ commit: 'bbbbbbb2' }));
+    expect(comparison.after.cells.map(({ cell }) => cell)).toEqual(['acks=1']);
+    for (const text of [terminalComparison(comparison), await renderComparison(comparison)]) {
+      expect(text).toMatch(/commit aaaaaaa.*commit bbbbbbb.*higher ×1\.5/s);
+    }
+  });
+
+  it('compares speeds of different machines only on request', () => {
+    const other = slower({ cpu: 'Other CPU' });
+    expect(terminalComparison(compareRuns(before, other))).toMatch(
+      /Speeds were not compared.*the CPUs differ.*--anyway/s,
+    );
+    expect(compareRuns(before, other, { anyway: true }).after.mainFigures).toContain('p50Ms');
   });
 
   it('rejects runs without a common cell', () => {
-    expect(() => compareStudies(before, syntheticRun({ acks: ['0', '1'] }))).toThrow('no question or value in common');
+    expect(() => compareRuns(before, syntheticRun({ acks: ['0'] }))).toThrow('no cell with the same settings');
+  });
+
+  it('is not the job of load compare', () => {
+    expect(() => compareStudies(before, before)).toThrow('Use seatlog lab compare');
   });
 });
 

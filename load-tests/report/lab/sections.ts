@@ -90,13 +90,13 @@ function sectionsOf(summary: RunSummary): Section[] {
 }
 
 /** Includes `undecided` only if anything is. */
-function shownVerdicts(cells: readonly Cell[]): readonly VerdictName[] {
+export function shownVerdicts(cells: readonly Cell[]): readonly VerdictName[] {
   return verdictNames.filter((name) =>
     cells.some(({ verdict }) => name in verdict && (name !== 'undecided' || verdict.undecided?.found !== 0)),
   );
 }
 
-function outcomeText(cell: Cell, name: VerdictName): string {
+export function outcomeText(cell: Cell, name: VerdictName): string {
   const outcome = cell.verdict[name];
   if (name === 'undecided') return formatOutcome(outcome).replace('✗', '?').replace('✓ ', '');
   const attempts = cell.attempts.filter(({ verdict }) => name in verdict).length;

@@ -19,7 +19,7 @@ const present = (texts: readonly (string | false | null | undefined)[]): string[
 const isBusy = (othersShare: number): boolean => Math.round(100 * othersShare) / 100 > MAX_OTHERS_SHARE;
 
 /** Beside a running shop, the test cannot tell that shop from other programs. */
-export function disturbancesOf({ target }: Pick<LoadPlan, 'target'>, attempt: Attempt): string[] {
+export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[] {
   const { machine, counts, generatorDelayP99Ms: delayMs = 0 } = attempt;
   const { standstillMs = 0, lateStartMs = 0, heldBackBuyers = 0, connectionLimit = 0 } = attempt.figures;
   const signs = new Map(machine ? machineSigns(machine, []) : []);

@@ -1,15 +1,13 @@
-/** `seatlog load compare`: decides whether a later load test or run of the lab is worse than an earlier one. Pure. */
+/** `seatlog load compare`: decides whether a later load test is worse than an earlier one. Pure. */
 import { CommandError } from '@seatlog/runtime';
 import { CONFIDENCE, DEFAULT_TOLERANCE, MIN_SAMPLES, worstAllowed } from '@seatlog/view-contracts/noise';
 import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import { FAN_STEPS } from '../../engine/run-folder/rehearsal.ts';
 import { ExitCode } from '../../engine/runner/exit-code.ts';
-import { figureOf } from '../../engine/statistics/attempt-figures.ts';
 import { changesBetween, isComplete, kindOf } from '../../engine/statistics/compare-values.ts';
 import { judgeThresholds, limitsOf, stageFigure } from '../../engine/statistics/load-figures.ts';
 import { isNever } from '../../engine/statistics/numbers.ts';
 import {
-  figureLabel,
   formatInterval,
   formatNumber,
   formatPercent,
@@ -26,7 +24,6 @@ import { problemsOf, thresholdText } from './verdict.ts';
 
 /** With other values of these, the shop had another task, so its speeds cannot be judged. */
 const OF_THE_BUYERS = new Set([
-  'level',
   'rate',
   'seconds',
   'stages',
@@ -52,9 +49,6 @@ const COMPARED = {
   fans: ['failedBuyerShare', 'errorFans', 'mostSoldMs', ...ofSteps('P50'), ...ofSteps('P99')],
   search: ['limitPerSecond'],
 };
-
-/** The lab compares these, and the times and CPU times that its experiment asks for. */
-const OF_THE_LAB = ['p50Ms', 'p99Ms', 'ratePerSecond', 'cpuMsPerThousand'];
 
 /** A p99 rests on a few orders, and captures wait for timers. Both can fail a comparison, but not leave it undecided. */
 const ROUGH = /99Ms$|^captureStageMs$/;
@@ -104,10 +98,8 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
     ...hallDifferences([before, earlier], [after, later]),
   ];
   const isComparable = !differences.some(({ name }) => OF_THE_BUYERS.has(name));
-  const figures = figuresOf(after, earlier, later, tolerance).map((one) =>
-    isComparable ? one : { ...one, answer: null },
-  );
-  const failure = newFailure(after, earlier, later);
+  const figures = figuresOf(earlier, later, tolerance).map((one) => (isComparable ? one : { ...one, answer: null }));
+  const failure = newFailure(earlier, later);
   const [outcome, ...sentences] = failure
     ? (['new-failure', `The later test has a new failure. ${failure}`] as const)
     : isComparable
@@ -132,21 +124,21 @@ export function compareLoads(before: Run, after: Run, tolerance = DEFAULT_TOLERA
       ...conditionsOf('Before', before, earlier),
       ...conditionsOf('After', after, later),
       ...simulationNotes(before, after),
-      after.plan.load
-        ? 'A p99 rests on a few orders. It can fail the comparison, but does not leave it undecided.'
-        : 'The speeds of noisy attempts do not count.',
+      'A p99 rests on a few orders. It can fail the comparison, but does not leave it undecided.',
     ],
   };
 }
 
 function conditionsOf(side: string, { plan: { run, load } }: Run, attempts: readonly Attempt[]): string[] {
   const disturbances = attempts.flatMap((one) =>
-    disturbancesOf(load ?? {}, one).map((text) => `${side}, test ${one.round}: ${text}`),
+    (load ? disturbancesOf(load, one) : []).map((text) => `${side}, test ${one.round}: ${text}`),
   );
   return [`${side}: ${run}, ${plural(attempts.length, 'test')}.`, ...disturbances];
 }
 
 function completeAttempts({ plan, attempts }: Run): readonly Attempt[] {
+  if (plan.load === undefined)
+    throw new CommandError(`${plan.run} is a run of the lab, not a load test. Use seatlog lab compare.`);
   const complete = attempts.filter(isComplete);
   if (complete.length > 0) return complete;
   throw new CommandError(`${plan.run} was interrupted or could not run, so it has no result to compare.`);
@@ -161,9 +153,6 @@ function settingsOf({ plan }: Run, [attempt]: readonly Attempt[]): Record<string
   );
   return {
     ...plan.cells[0]?.settings,
-    level: plan.level,
-    // With `auto`, each run of the lab finds its own.
-    rate: attempt?.rate,
     ...(target && {
       acks: attempt?.shop?.acks.join(', then ') || undefined,
       partitions: attempt?.shop?.partitions ?? undefined,
@@ -212,37 +201,24 @@ function differencesOf(...[before, after]: ReturnType<typeof settingsOf>[]): Loa
 }
 
 /** The stages of a search are those of a step that differs between two searches. */
-function figuresOf(
-  { plan }: Run,
-  earlier: readonly Attempt[],
-  later: readonly Attempt[],
-  tolerance: number,
-): FigureChange[] {
+function figuresOf(earlier: readonly Attempt[], later: readonly Attempt[], tolerance: number): FigureChange[] {
   const kind = kindOf(later);
   const stages = (later[0]?.stages ?? []).filter(({ id }) => id !== 'generator');
-  const ofSale = [...COMPARED[kind], ...(kind === 'search' ? [] : [...stages.map(stageFigure), 'cpuMsPerOrder'])];
-  const ofLab = [...new Set([...plan.figures.filter((name) => /Ms$|^cpu/.test(name)), ...OF_THE_LAB])];
-  // The lab also asks about differences that no buyer would feel.
-  const design = { questions: 1, tolerance, asksOnlyIfWorse: true, ...(!plan.load && { min: 0 }) };
-  const changes = plan.load
-    ? changesBetween(earlier, later, ofSale, design)
-    : changesBetween(earlier, later, ofLab, design, quietFigureOf);
-  return changes.map(({ name, before, after, interval, answer }) => {
+  const names = [...COMPARED[kind], ...(kind === 'search' ? [] : [...stages.map(stageFigure), 'cpuMsPerOrder'])];
+  const design = { questions: 1, tolerance, asksOnlyIfWorse: true };
+  return changesBetween(earlier, later, names, design).map(({ name, before, after, interval, answer }) => {
     const stage = stages.find((one) => stageFigure(one) === name);
     return {
       name,
-      label: stage ? `phase "${stage.name}"` : (plan.load ? saleLabel : figureLabel)(name),
+      label: stage ? `phase "${stage.name}"` : saleLabel(name),
       before,
       after,
-      allowed: worstAllowed(name, before, tolerance, design.min),
+      allowed: worstAllowed(name, before, tolerance),
       interval,
       answer: answer === 'same' ? 'not worse' : answer === 'undecided' && ROUGH.test(name) ? null : answer,
     };
   });
 }
-
-const quietFigureOf = (name: string, attempt: Attempt): number | undefined =>
-  attempt.status === 'noisy' ? undefined : figureOf(attempt, name);
 
 /** Describes the thresholds of the later test that it missed, and that every earlier repeat would have held. */
 function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after: readonly Attempt[]): string[] {
@@ -254,17 +230,15 @@ function newlyMissed({ plan: { load } }: Run, before: readonly Attempt[], after:
   });
 }
 
-/** Returns the sentence about damage of a kind that the earlier test did not have. The lab provokes some on purpose. */
-function newFailure({ plan }: Run, before: readonly Attempt[], after: readonly Attempt[]): string | undefined {
+/** Returns the sentence about damage of a kind that the earlier test did not have. */
+function newFailure(before: readonly Attempt[], after: readonly Attempt[]): string | undefined {
   const kindsOf = ({ verdict, violations }: Attempt): string[] => [
-    ...Object.entries(verdict).flatMap(([name, { found, expected }]) =>
-      found && name !== 'undecided' && (plan.load || expected === 'none') ? name : [],
-    ),
+    ...Object.entries(verdict).flatMap(([name, { found }]) => (found && name !== 'undecided' ? name : [])),
     ...(violations.length > 0 ? ['violation'] : []),
   ];
   const known = new Set(before.flatMap(kindsOf));
   const worse = after.find((attempt) => kindsOf(attempt).some((kind) => !known.has(kind)));
-  return worse && problemsOf(worse, plan.load ? undefined : 'record').join(' ');
+  return worse && problemsOf(worse).join(' ');
 }
 
 function judge(
@@ -302,7 +276,7 @@ export function terminalLoadComparison(comparison: LoadComparison, isResultLast 
   ]);
   const table = [
     ['', 'before', 'after', 'allowed', `ratio (${formatPercent(CONFIDENCE)} interval)`, ''],
-    ['lost', ...[lost.before, lost.after].map((count) => (count === null ? '?' : formatNumber(count)))],
+    ['lost orders', ...[lost.before, lost.after].map((count) => (count === null ? '?' : formatNumber(count)))],
     ...rows,
   ];
   const sections = [{ title: 'Figures', guide: '', table }];

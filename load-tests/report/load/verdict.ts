@@ -30,13 +30,13 @@ export const foundText = ({ name, value }: Judged): string =>
 export const thresholdText = (one: Judged): string =>
   `${saleLabel(one.name)} ${foundText(one)}, required ${requirementText(one)}`;
 
-/** Returns a sentence for each thing that must not happen, the worst first. `subject` replaces the nouns of a sale. */
-export function problemsOf({ verdict, shop, violations }: Attempt, subject?: string): string[] {
+/** Returns a sentence for each thing that must not happen, the worst first. */
+export function problemsOf({ verdict, shop, violations }: Attempt): string[] {
   const damage = (type: keyof typeof verdict, noun: string, what: string): string[] => {
     const { found, examples: [example] = [] } = verdict[type] ?? {};
     if (!found) return [];
     return [
-      `${plural(found, subject ?? noun)} ${found === 1 ? 'was' : 'were'} ${what}${example ? `. For example: ${example}` : ''}`,
+      `${plural(found, noun)} ${found === 1 ? 'was' : 'were'} ${what}${example ? `. For example: ${example}` : ''}`,
     ];
   };
   const acks = shop?.acksOfLost.map((value) => `acks=${value}`) ?? [];

@@ -4,12 +4,15 @@ import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
   callerPath,
+  compareRuns,
   findRun,
   keptFiles,
   markdownText,
   pageWithFigures,
+  renderComparison,
   reportFormats,
   RunFolder,
+  terminalComparison,
   terminalReport,
   unknownName,
   writeReports,
@@ -46,11 +49,31 @@ export function addReportCommands(lab: CommandUnknownOpts, { print }: Context): 
     });
 
   lab
+    .command('compare')
+    .description('compare the cells that two runs have in common, by default those of the latest two')
+    .argument('[before]', RUN)
+    .argument('[after]')
+    .option('--anyway', 'compare speeds although the CPU, Node.js, durability or rate differs, or a run is too noisy')
+    .action(async (before, after, { anyway = false }) => {
+      if (before !== undefined && after === undefined) throw new CommandError('Name two runs, or none.');
+      const folder = findRun(after);
+      const comparison = compareRuns(runOfLab(before ?? 'last~1'), runOfLab(after), { anyway });
+      folder.write('comparison.html', await renderComparison(comparison));
+      print(`${terminalComparison(comparison)}\n\nReport: ${join(folder.path, 'comparison.html')}\n`);
+    });
+
+  lab
     .command('keep')
     .description('copy a run without its histograms and logs next to a page, and write its figures into the page')
     .argument('<run>', RUN)
     .argument('<folder>', 'such as runs/NAME, for runs/NAME.md between `<!-- figures -->` and `<!-- /figures -->`')
     .action((name, path) => print(keep(name, path)));
+}
+
+function runOfLab(name: string | undefined): ReturnType<RunFolder['read']> {
+  const run = findRun(name).read();
+  if (run.plan.load === undefined) return run;
+  throw new CommandError(`${run.plan.run} is a load test of a sale. Use seatlog load compare, or seatlog lab report.`);
 }
 
 function reportFormat(text: string): (typeof reportFormats)[number] {
@@ -60,8 +83,7 @@ function reportFormat(text: string): (typeof reportFormats)[number] {
 }
 
 function keep(name: string, path: string): string {
-  const run = findRun(name).read();
-  if (run.plan.load) throw new CommandError(`${run.plan.run} is a load test of a sale. Use seatlog lab report.`);
+  const run = runOfLab(name);
   const target = new RunFolder(callerPath(path.replace(/\.md$/, '')));
   if (run.attempts.length === 0) throw new CommandError(`${run.plan.run} has no attempts yet. Resume it first.`);
   if (existsSync(join(target.path, 'attempts')))

@@ -81,7 +81,7 @@ export function addLoadCommand(program: CommandUnknownOpts, context: Context, fa
   addOptions(merge, ['threshold', 'check', 'junit', 'json', 'results'], entries);
   command
     .command('compare')
-    .description('compare two load tests, studies or runs of the lab, by default the latest two')
+    .description('compare two load tests or studies, by default the latest two runs')
     .argument('[before]', 'a --name, the folder of a test, last or last~1')
     .argument('[after]')
     .option('--tolerance <percent>', 'by how much a figure may be worse (default: 20)', percent)

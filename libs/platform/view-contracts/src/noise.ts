@@ -1,5 +1,5 @@
 /**
- * The rule that decides whether two series of measurements differ. Lists of values and `load compare` share it.
+ * The rule that decides whether two series of measurements differ. Lists of values, `load compare` and `lab compare` share it.
  *
  * It computes Student's interval for the ratio of the two series. It uses logarithms, because a slow machine changes all
  * figures by a factor.
@@ -35,8 +35,8 @@ const COUNT = { min: 1, isHigherBetter: false };
 const ruleOf = (name: string) => FIGURES.find(({ names }) => names.test(name)) ?? COUNT;
 
 /** Returns the worst value of a figure that is still the same as `before`. */
-export function worstAllowed(name: string, before: number, tolerance: number, min = ruleOf(name).min): number {
-  const { isHigherBetter } = ruleOf(name);
+export function worstAllowed(name: string, before: number, tolerance: number): number {
+  const { min, isHigherBetter } = ruleOf(name);
   if (isHigherBetter) return Math.max(0, Math.min(before / (1 + tolerance), before - min));
   return Math.max(before * (1 + tolerance), before + min);
 }
@@ -84,6 +84,8 @@ export function differenceOf(name: string, before: Samples, after: Samples, desi
   if (!interval.some((end) => matters(end) && !(asksOnlyIfWorse && isBetter(end)))) return { answer: 'same', interval };
   return { answer: 'undecided', interval };
 }
+
+export const differs = ({ answer }: Difference): boolean => answer === 'better' || answer === 'worse';
 
 /** The logarithm of a ratio, with the standard error and the degrees of freedom of its samples. */
 interface Estimate {
