@@ -108,6 +108,12 @@ export class Machine {
       this.#onFailure(error);
       return this.kill('process', RETRY_MS);
     }
+    if (signal.aborted) {
+      // The start of a controller waits for nothing, so it can complete after its kill.
+      this.node.running?.abandon();
+      this.node.running = null;
+      return;
+    }
     this.#trace('has started');
     this.state = 'up';
     this.#checker.observe(id);
@@ -130,6 +136,8 @@ export class Machine {
     }
     if (this.node.running === null) return;
     for (const error of fatal.splice(0)) {
+      // This error is from a process that had already been killed.
+      if (error.message.includes('EPOWEROFF')) continue;
       this.#onFailure(error);
       this.needsRestart = true;
     }
