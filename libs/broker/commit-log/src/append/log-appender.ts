@@ -142,8 +142,13 @@ export class LogAppender {
     return this.#writer.isIdle;
   }
 
+  /**
+   * Removed segments need no sync, but their removal does. Otherwise a power failure could bring one back without its
+   * records, below the recovery point, where a gap counts as corruption.
+   */
   markClean(segments: readonly LogSegment[]): void {
     for (const segment of segments) this.#syncer.markClean(segment);
+    this.#syncer.markDirectoryDirty();
   }
 
   /** Rejects further appends. Queued ones are still written. */

@@ -136,6 +136,8 @@ export class LogSyncer {
   #syncNext(segments: readonly LogSegment[], index: number, target: number): void {
     const segment = segments[index];
     if (segment === undefined) return this.#syncDirectories([...this.#changedDirectories], target);
+    // It was deleted while it waited. A sync would open its file, and so create an empty one that leaves a gap in the log.
+    if (!this.#dirtySegments.has(segment)) return this.#syncNext(segments, index + 1, target);
     // Bytes written from now on belong to the next sync.
     this.markClean(segment);
     segment.pin();

@@ -145,6 +145,30 @@ describe('deleteRecordsBefore', () => {
     expect(stateOf(test)).toEqual({ start: 10, segments: [8], end: 10 });
   });
 
+  it('K9: does not bring back a deleted segment that a sync had not reached', () => {
+    let test = openTestDirectory({ config: { segmentBytes: 200 } });
+    const log = test.log();
+    test.files.completions = 'held';
+    for (let round = 0; round < 10; round += 1) {
+      log.append(testBatch(), 0, () => undefined);
+      test.turns.endAll();
+      const write = test.files.heldCompletions.findIndex(({ name }) => name === 'write');
+      if (write >= 0) test.files.deliver(write);
+    }
+    // The second sync has the segments 2, 4 and 6 before it.
+    while (log.recoveryPoint < 2) test.files.deliver();
+    log.updateHighWatermark(10);
+    log.deleteRecordsBefore(8);
+    test.files.deliverAll();
+    expect(log.recoveryPoint).toBe(8);
+    test.files.crash({ type: 'power', unsynced: 'lost' });
+    test.files.completions = 'immediate';
+    const names = test.files.readDirectory('/logs/seats-0').map(({ name }) => name);
+    expect(names.filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000008.log']);
+    test = test.crash('process');
+    expect(stateOf(test)).toMatchObject({ start: 8, segments: [8] });
+  });
+
   it('is rejected above the high watermark', () => {
     const test = filled({}, 6);
     expect(() => test.log().deleteRecordsBefore(7)).toThrow(expect.objectContaining({ code: 'OFFSET_OUT_OF_RANGE' }));
