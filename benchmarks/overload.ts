@@ -7,6 +7,8 @@
  * `--crowd` sends a crowd for each of `--rates` to the whole shop instead, without a limit. Each buyer has a connection of
  * their own, sends one order, and waits for up to ten seconds. The shop takes turns with the minimal sale, which gets the
  * same crowds, and shows what this machine allows.
+ *
+ * With a FOLDER, the shop is that of another checkout. The generator and the minimal sale are always those of this one.
  */
 import { cpuMsOf } from './runner/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
@@ -27,7 +29,7 @@ const CALM_SHARE = 0.4;
 const { checkout, crowd, rates, cpu: share, seconds, connections } = readArguments('overload');
 
 if (crowd) {
-  const report = await measureCrowds(rates, seconds);
+  const report = await measureCrowds(rates, seconds, checkout);
   printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
   process.exit();
 }

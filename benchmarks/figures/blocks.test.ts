@@ -8,7 +8,15 @@ import type { Result } from './measurements.ts';
 const resultOf = (...runs: Result['runs']): Result => ({ command: 'measure', runs });
 const RESPONSES = { ownP99Ms: 1000, ownUnserved: 0, peerP99Ms: 9600, peerUnserved: 4000 };
 const spike = (peerAccepted: number): Result =>
-  resultOf(...[300, 200, 250].map((ownAccepted) => ({ rate: 1000, ownAccepted, peerAccepted, ...RESPONSES })));
+  resultOf(
+    ...[300, 200, 250].map((ownAccepted) => ({
+      rate: 1000,
+      ownAccepted,
+      peerAccepted,
+      acceptedRatio: ownAccepted / peerAccepted,
+      ...RESPONSES,
+    })),
+  );
 
 it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those without runs', ([file, blocks]) => {
   const page = readFileSync(path.join(repositoryRoot, file), 'utf8');
@@ -33,9 +41,12 @@ it('keeps the figures of the README within six lines', () => {
 });
 
 it('says what happens to the buyers of the shop and of the minimal sale', () => {
-  expect(headline({ spike: spike(500) })).toMatch(/250 orders per second\W+and responds to every buyer\./);
+  expect(headline({ spike: spike(500) })).toMatch(
+    /250 orders per second\W+or \W+0\.50 times\W+as many as the minimal sale, and responds to every buyer\./,
+  );
   const table = tables({ spike: spike(500) });
   expect(table).toContain('| 250 (200–300) | 500 |');
+  expect(table).toContain('| 0.50 (0.40–0.60) |');
   expect(table).toContain('| 1.0 | 9.6 |');
   expect(table).toContain('| 0 | 4,000 |');
 });

@@ -63,7 +63,7 @@ function saleSentences(sale: Result): string {
 }
 
 function spikeSentences(spike: Result): string {
-  return `**A spike.** Of ${typical(spike, 'rate')} buyers per second, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**, and ${whoIsServed(valuesOf(spike, 'ownUnserved'))}.`;
+  return `**A spike.** Of ${typical(spike, 'rate')} buyers per second, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**, or **${typical(spike, 'acceptedRatio', ratio)} times** as many as the minimal sale, and ${whoIsServed(valuesOf(spike, 'ownUnserved'))}.`;
 }
 
 function whoIsServed(unservedByRun: readonly number[]): string {
@@ -103,6 +103,7 @@ function spikeBlock(spike: Result): string {
   const table = withMethod(spike, [
     [`${figure(spike, 'rate')} buyers per second`, 'the shop', 'the minimal sale'],
     row('accepted orders per second', 'Accepted'),
+    ["times the minimal sale's in the same round", figure(spike, 'acceptedRatio', ratio), ''],
     row('p99 until a buyer is accepted or refused, s', 'P99Ms', seconds),
     row('buyers without a response', 'Unserved'),
   ]);

@@ -78,6 +78,7 @@ function spike(options: Options): Measurement {
       ownP99Ms: own.waitMs.p99,
       ownUnserved: own.noResponse,
       peerAccepted: minimal[round]?.acceptedPerSecond,
+      acceptedRatio: own.acceptedPerSecond / (minimal[round]?.acceptedPerSecond ?? Number.NaN),
       peerP99Ms: minimal[round]?.waitMs.p99,
       peerUnserved: minimal[round]?.noResponse,
     }));

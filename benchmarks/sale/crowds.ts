@@ -44,9 +44,14 @@ export interface CrowdsReport {
 }
 
 /** Sends one crowd for each rate. Throws if the audit of the shop finds anything. */
-export async function measureCrowds(rates: readonly number[], seconds: number): Promise<CrowdsReport> {
+export async function measureCrowds(
+  rates: readonly number[],
+  seconds: number,
+  checkout?: string,
+): Promise<CrowdsReport> {
   const seats = rates.reduce((sum, rate) => sum + Math.ceil(rate * seconds), 0);
   await using sale = await startSale({
+    checkout,
     seats,
     maxSeatsPerEvent: seats,
     settings: CROWD,
