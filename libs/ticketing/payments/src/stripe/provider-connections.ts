@@ -6,13 +6,21 @@
  * The copy has the same idempotency key. The provider therefore executes only one of the two, and refuses the other with 409
  * or replays the outcome.
  */
-import http, { type ClientRequest, type IncomingMessage } from 'node:http';
-import https from 'node:https';
 import { Readable } from 'node:stream';
 import { type Cancel, peerTimers } from '@seatlog/runtime';
 import { Stripe } from 'stripe';
+import { Client, type Dispatcher, errors, Pool } from 'undici';
 
-const KEEP_ALIVE = { keepAlive: true, maxFreeSockets: 1024, timeout: 30_000 };
+const CONNECTIONS: Client.Options = {
+  // With HTTP/2, one silent connection would hold all requests.
+  allowH2: false,
+  keepAliveTimeout: 30_000,
+  keepAliveMaxTimeout: 30_000,
+  connect: { keepAliveInitialDelay: 1000, timeout: 80_000 },
+  // Each request has a timeout of its own.
+  headersTimeout: 0,
+  bodyTimeout: 0,
+};
 const COPY_AFTER_MS = 5000;
 /** A provider that is only slow gains nothing from copies, so it gets one in this time. */
 const COPY_INTERVAL_MS = 1000;
@@ -30,22 +38,28 @@ type Response = Awaited<ReturnType<Stripe.HttpClient['makeRequest']>>;
 /** Resolves when the rate limit has room for one more request, and counts that. Rejects if there is no room soon. */
 export type TakeTurn = () => Promise<unknown>;
 
+interface Head {
+  readonly status: number;
+  readonly headers: object;
+}
+
 interface Exchange {
-  readonly outgoing: ClientRequest;
   readonly response: Promise<Response>;
+  /** Closes the connection, unless the response is complete. */
+  abort(reason?: Error): void;
 }
 
 export class ProviderConnections {
-  readonly #protocol: typeof http | typeof https;
-  readonly #agent: http.Agent;
+  readonly #origin: string;
   readonly #copyAfterMs: number;
   readonly #takeTurn: TakeTurn;
+  #pool: Pool;
   #nextCopyAt = 0;
   #earned = { copies: 0, until: 0 };
 
-  constructor(isPlain: boolean, copyAfterMs = COPY_AFTER_MS, takeTurn: TakeTurn = async () => {}) {
-    this.#protocol = isPlain ? http : https;
-    this.#agent = new this.#protocol.Agent(KEEP_ALIVE);
+  constructor(origin: string, copyAfterMs = COPY_AFTER_MS, takeTurn: TakeTurn = async () => {}) {
+    this.#origin = origin;
+    this.#pool = new Pool(origin, CONNECTIONS);
     this.#copyAfterMs = copyAfterMs;
     this.#takeTurn = takeTurn;
   }
@@ -56,7 +70,7 @@ export class ProviderConnections {
 
   async makeRequest(...request: Request): Promise<Response> {
     const isChange = request[3] === 'POST';
-    const original = this.#exchange(request, this.#agent);
+    const original = exchange(request, this.#pool);
     const copies: Exchange[] = [];
     const overtaken = Promise.withResolvers<Response>();
     const stopCopying = mayCopy(request) ? this.#copyWhileWaiting(request, copies, overtaken.resolve) : undefined;
@@ -72,7 +86,7 @@ export class ProviderConnections {
       throw isChange && misleads ? new Error(message, { cause }) : cause;
     } finally {
       stopCopying?.();
-      if (copies.length > 0) for (const { outgoing } of [original, ...copies]) outgoing.destroy();
+      if (copies.length > 0) for (const each of [original, ...copies]) each.abort();
     }
   }
 
@@ -87,13 +101,17 @@ export class ProviderConnections {
       const isAllowed = await this.#allowCopy();
       if (isStopped) return;
       if (!isAllowed) return copyAfter(COPY_INTERVAL_MS);
-      const copy = this.#exchange(request, false);
+      const client = new Client(this.#origin, CONNECTIONS);
+      const copy = exchange(request, client, true);
+      void client.close();
       copies.push(copy);
       copyAfter(this.#copyAfterMs);
       const response = await copy.response.catch(() => null);
       if (isStopped || response === null || !isOutcome(response)) return;
       this.#earned = { copies: this.#earnedCopies() + EARNED.copies, until: performance.now() + EARNED.forMs };
-      for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+      // This closes the idle connections at once, and the others after their responses.
+      void this.#pool.close();
+      this.#pool = new Pool(this.#origin, CONNECTIONS);
       onOutcome(response);
     };
     copyAfter(this.#copyAfterMs);
@@ -116,20 +134,37 @@ export class ProviderConnections {
       () => false,
     );
   }
+}
 
-  /** Without an agent, the request has a new connection. The response includes its whole body. */
-  #exchange([host, port, path, method, headers, body, , timeoutMs]: Request, agent: http.Agent | false): Exchange {
-    const outgoing = this.#protocol.request({ host, port, path, method, headers, agent });
-    const response = new Promise<Response>((resolve, reject) => {
-      outgoing.on('error', reject).on('response', (incoming) => {
-        let text = '';
-        incoming.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
-        incoming.on('error', reject).on('end', () => resolve(responseOf(incoming, text)));
-      });
-    });
-    outgoing.setTimeout(timeoutMs, () => outgoing.destroy(Stripe.HttpClient.makeTimeoutError())).end(body);
-    return { outgoing, response };
-  }
+/** `reset` closes the connection after the response, which includes its whole body. */
+function exchange([, , path, method, headers, body, , timeoutMs]: Request, over: Dispatcher, reset = false): Exchange {
+  const { promise: response, resolve, reject } = Promise.withResolvers<Response>();
+  const chunks: Buffer[] = [];
+  let head: Head;
+  let started: Dispatcher.DispatchController | undefined;
+  let failure: Error | undefined;
+  const abort = (reason = new Error('The twin of the request has ended')): void => {
+    clearTimeout(timer);
+    reject((failure = reason));
+    started?.abort(reason);
+  };
+  const timer = setTimeout(() => abort(Stripe.HttpClient.makeTimeoutError()), timeoutMs);
+  over.dispatch(
+    { path, method, headers: headers as Record<string, string>, body, reset },
+    {
+      onRequestStart: (controller) => (failure === undefined ? (started = controller) : controller.abort(failure)),
+      onResponseStart: (_, status, received) => (head = { status, headers: received }),
+      onResponseData: (_, chunk) => chunks.push(chunk),
+      onResponseEnd() {
+        clearTimeout(timer);
+        resolve(responseOf(head, Buffer.concat(chunks).toString()));
+      },
+      // The SDK repeats a read whose connection was closed, and knows that by the code of Node.js.
+      onResponseError: (_, error) =>
+        abort(error instanceof errors.SocketError ? Object.assign(error, { code: 'ECONNRESET' }) : error),
+    },
+  );
+  return { response, abort };
 }
 
 /**
@@ -146,11 +181,11 @@ function isOutcome(response: Response): boolean {
   return response.getHeaders()['idempotent-replayed'] === 'true' || (status < 500 && !NOT_EXECUTED.has(status));
 }
 
-function responseOf(incoming: IncomingMessage, text: string): Response {
+function responseOf(head: Head, text: string): Response {
   return {
-    getStatusCode: () => incoming.statusCode ?? 0,
-    getHeaders: () => incoming.headers as ReturnType<Response['getHeaders']>,
-    getRawResponse: () => incoming,
+    getStatusCode: () => head.status,
+    getHeaders: () => head.headers as ReturnType<Response['getHeaders']>,
+    getRawResponse: () => head,
     toStream: (onEnd) => Readable.from(text).once('end', onEnd),
     toJSON: async () => JSON.parse(text) as object,
   };

@@ -36,13 +36,13 @@ export function createStripeClient({
   copyAfterMs,
   takeTurn,
 }: StripeConnection): Stripe {
-  const { protocol, hostname, port } = new URL(url);
+  const { origin, protocol, hostname, port } = new URL(url);
   const isPlain = protocol === 'http:';
   return new Stripe(apiKey, {
     protocol: isPlain ? 'http' : 'https',
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
     port: port || (isPlain ? 80 : 443),
-    httpClient: new ProviderConnections(isPlain, copyAfterMs, takeTurn),
+    httpClient: new ProviderConnections(origin, copyAfterMs, takeTurn),
     timeout: timeoutMs,
     telemetry: false,
     // Callers own the retries and their rate budget.

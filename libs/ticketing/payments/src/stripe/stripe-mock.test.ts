@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { ClientRequest, IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
+import type { DiagnosticsChannel } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 import { createStripeClient } from './stripe-client.ts';
 import { StripeGateway } from './stripe-gateway.ts';
@@ -26,13 +26,13 @@ it('stripe-mock accepts every request of the adapter', { tags: 'stripe-mock' }, 
   const connection = { url: await startMock(), apiKey: 'sk_test_123' };
   const responses = new Set<string>();
   const record = (message: unknown) => {
-    const { request, response } = message as { request: ClientRequest; response: IncomingMessage };
+    const { request, response } = message as DiagnosticsChannel.RequestHeadersMessage;
     responses.add(
       `${response.statusCode} ${request.method} ${request.path.replace(/\?.*/, '').replace(/pi_\w+/, ':id')}`,
     );
   };
-  subscribe('http.client.response.finish', record);
-  onTestFinished(() => void unsubscribe('http.client.response.finish', record));
+  subscribe('undici:request:headers', record);
+  onTestFinished(() => void unsubscribe('undici:request:headers', record));
 
   const gateway = new StripeGateway({ ...connection, webhookSecret: undefined });
   const call = {
