@@ -18,7 +18,7 @@
 --   { 'basket-gone' }              none of the seats is in this basket
 --   { 'not-loaded' }               the seats of the event are not loaded
 local fingerprint, order, session, token, claim = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
-local lock_ttl, lease, request_ttl = tonumber(ARGV[6]), tonumber(ARGV[7]), tonumber(ARGV[8])
+local lock_ttl, lease, request_ttl = tonumber(ARGV[6]), tonumber(ARGV[7]), ARGV[8]
 local basket, limits, seat_set, role = ARGV[9], ARGV[10], ARGV[11], ARGV[12]
 local prices = fields(ARGV[13])
 local epochs_key, request_key = KEYS[2], KEYS[3]
@@ -41,10 +41,11 @@ local function hold(index, epoch, of_order, of_token)
   hold_seat(seat_keys[index], value, locked_until)
 end
 
-local function remember(of_order, of_token, epochs)
+-- Stores the attempt, and any further fields and values.
+local function remember(of_order, of_token, epochs, ...)
   redis.call('HSET', request_key, 'fingerprint', fingerprint, 'state', 'open', 'claim', claim, 'token', of_token,
     'lease', whole(lease_until), 'order', of_order, 'epochs', table.concat(epochs, '|'), 'prices',
-    table.concat(prices, '|'))
+    table.concat(prices, '|'), ...)
   redis.call('PEXPIRE', request_key, request_ttl)
 end
 
@@ -75,8 +76,7 @@ local function resume(outcome, of_order, of_token, epochs, values, counters)
       hold(i, epochs[i], of_order, of_token)
     end
   end
-  remember(of_order, of_token, epochs)
-  redis.call('HSET', request_key, 'previousUntil', whole(previous_until))
+  remember(of_order, of_token, epochs, 'previousUntil', whole(previous_until))
   if outcome == 'joined' then
     redis.call('HSET', request_key, 'joined', '1')
   end
@@ -191,14 +191,14 @@ if over_limit then
   return { 'over-limit', over_limit }
 end
 
-local epochs = {}
+local epochs, epochs_by_label = {}, {}
 for i = 1, #labels do
   epochs[i] = whole(next_epoch(counters[i + 1]))
-  redis.call('HSET', epochs_key, labels[i], epochs[i])
+  epochs_by_label[2 * i - 1], epochs_by_label[2 * i] = labels[i], epochs[i]
+end
+redis.call('HSET', epochs_key, unpack(epochs_by_label))
+for i = 1, #labels do
   hold(i, epochs[i], order, token)
 end
-remember(order, token, epochs)
-if basket ~= '' then
-  redis.call('HSET', request_key, 'basket', basket)
-end
+remember(order, token, epochs, unpack(basket ~= '' and { 'basket', basket } or {}))
 return attempt('acquired', order, token, epochs)

@@ -36,7 +36,7 @@ local function fields(value)
 end
 
 local function label_of(seat_key)
-  return string.match(seat_key, '[^:]+$')
+  return string.match(seat_key, '^.*:(.*)') or seat_key
 end
 
 -- The result may not be among KEYS, but has the same hash tag as the other key.
@@ -45,8 +45,9 @@ local function seat_key_of(other_key, label)
 end
 
 local clock = redis.call('TIME')
+local now_us = clock[1] * 1000000 + clock[2]
 local function now()
-  return clock[1] * 1000 + math.floor(clock[2] / 1000)
+  return math.floor(now_us / 1000)
 end
 
 -- Whether a deadline is further away than its duration allows, because it was set while the clock was ahead (T34).
@@ -54,14 +55,17 @@ local function is_too_far(deadline, duration)
   return deadline > now() + duration + CLOCK_MARGIN_MS
 end
 
+-- Formatting a number takes as long as a command, and a script needs the same few numbers again and again.
+local texts = {}
 local function whole(number)
-  return string.format('%.0f', number)
+  texts[number] = texts[number] or string.format('%.0f', number)
+  return texts[number]
 end
 
 -- At least the current time in microseconds (exact in a double until 2255), so that epochs increase even if Redis loses
 -- its data or fails over to a replica that lags.
 local function next_epoch(last)
-  return math.max((tonumber(last) or 0) + 1, clock[1] * 1000000 + clock[2])
+  return math.max((tonumber(last) or 0) + 1, now_us)
 end
 
 local function held(epoch, order, session, token, claim, locked_until, lease_until, seat_set, price)
@@ -111,8 +115,9 @@ local function held_by_basket(basket_key, basket)
   return keys, prices
 end
 
-local function save_deadline(basket_key, basket)
-  redis.call('HSET', basket_key, 'until', whole(basket.locked_until), 'extensions', basket.extensions)
+-- Saves the deadline, the extensions, and any further fields and values.
+local function save_basket(basket_key, basket, ...)
+  redis.call('HSET', basket_key, 'until', whole(basket.locked_until), 'extensions', basket.extensions, ...)
   redis.call('PEXPIREAT', basket_key, whole(basket.locked_until + HOUR_MS))
 end
 
@@ -127,7 +132,7 @@ local function extend_basket(basket_key, basket, session, locked_until, extensio
   for label, key in pairs(owned) do
     put_in_basket(key, basket, session, prices[label])
   end
-  save_deadline(basket_key, basket)
+  save_basket(basket_key, basket)
 end
 
 local function sell_seat(key, epoch, order, reservation)
@@ -207,16 +212,18 @@ local function add_locks(first_key, limits, labels, holder_suffix, buyer_suffix,
   end
 end
 
+-- The version of the keys if the script changes seats, and those are loaded.
+local prefix = string.match(KEYS[1], '^(.*}:)changes$')
+local loaded_version = prefix and tonumber(redis.call('HGET', prefix .. 'epochs', '#ready'))
+
 -- Called before the script. Returns an error if a later release has written the keys that the script would change.
 local function refuse_newer_keys()
-  local prefix = string.match(KEYS[1], '^(.*}:)changes$')
-  local version = prefix and tonumber(redis.call('HGET', prefix .. 'epochs', '#ready'))
-  return version and version > VERSION and redis.error_reply('NEWER ' .. version)
+  return loaded_version and loaded_version > VERSION and redis.error_reply('NEWER ' .. loaded_version)
 end
 
 -- Called after the script.
 local function append_changes()
   if #changes > 0 then
-    redis.call('XADD', KEYS[1], 'MAXLEN', '~', 10000, '*', unpack(changes))
+    redis.call('XADD', KEYS[1], 'MAXLEN', '~', '10000', '*', unpack(changes))
   end
 end

@@ -14,7 +14,7 @@
 --   { 'not-loaded' }  the seats of the event are not loaded
 local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[10], ARGV[11]
 local prices = fields(ARGV[8])
-if not redis.call('HGET', KEYS[2], '#ready') then
+if not loaded_version then
   return { 'not-loaded' }
 end
 
@@ -73,7 +73,6 @@ end
 if #labels == 0 then
   redis.call('DEL', KEYS[3])
 else
-  redis.call('HSET', KEYS[3], 'token', basket.token, 'seats', table.concat(labels, '|'))
-  save_deadline(KEYS[3], basket)
+  save_basket(KEYS[3], basket, 'token', basket.token, 'seats', table.concat(labels, '|'))
 end
 return result
