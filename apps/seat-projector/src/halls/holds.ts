@@ -5,14 +5,15 @@ export class Holds {
   readonly #heldUntil = new Map<string, number>();
   /** null until the first update. */
   #areAvailable: boolean | null = null;
+  #nextDeadline = Infinity;
 
   get areAvailable(): boolean | null {
     return this.#areAvailable;
   }
 
-  /** Infinity if no seat is held. */
+  /** No hold ends before this time. Infinity if no seat is held. */
   get nextDeadline(): number {
-    return this.#heldUntil.values().reduce((next, heldUntil) => Math.min(next, heldUntil), Infinity);
+    return this.#heldUntil.size === 0 ? Infinity : this.#nextDeadline;
   }
 
   get seatIds(): Iterable<string> {
@@ -34,14 +35,17 @@ export class Holds {
     for (const [seatId, heldUntil] of update.heldUntil) {
       if (heldUntil === null) this.#heldUntil.delete(seatId);
       else this.#heldUntil.set(seatId, heldUntil);
+      this.#nextDeadline = Math.min(this.#nextDeadline, heldUntil ?? Infinity);
     }
     return [...replaced, ...update.heldUntil.keys()];
   }
 
   /** Ends the holds whose deadline has passed, and returns their seats. */
   expire(now: number): readonly string[] {
+    if (now < this.#nextDeadline) return [];
     const expired = [...this.#heldUntil].flatMap(([seatId, heldUntil]) => (heldUntil <= now ? [seatId] : []));
     for (const seatId of expired) this.#heldUntil.delete(seatId);
+    this.#nextDeadline = this.#heldUntil.values().reduce((next, heldUntil) => Math.min(next, heldUntil), Infinity);
     return expired;
   }
 }
