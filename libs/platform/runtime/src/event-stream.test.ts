@@ -98,3 +98,17 @@ it('gives a later client a new snapshot, even if nothing has happened', () => {
   vi.advanceTimersByTime(1000);
   expect(connect().text).toContain('{"encodings":2}');
 });
+
+it('sends a heartbeat only after ten seconds without an event', () => {
+  stream.close();
+  vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] });
+  stream = new EventStream({ snapshot: () => ({ type: 'snapshot', data: {} }) });
+  const client = connect();
+  const heartbeatsAfter = (ms: number): number => {
+    vi.advanceTimersByTime(ms);
+    return client.text.match(/^:$/gm)?.length ?? 0;
+  };
+  expect(heartbeatsAfter(6000)).toBe(0);
+  stream.publish({ type: 'change', data: {} });
+  expect([9999, 1, 10_000].map(heartbeatsAfter)).toEqual([0, 1, 2]);
+});

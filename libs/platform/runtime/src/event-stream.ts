@@ -132,7 +132,9 @@ export class EventStream {
     return Buffer.from(`event: ${type}\nid: ${this.#run}.${this.#lastNumber}\ndata: ${JSON.stringify(data)}\n\n`);
   }
 
+  /** Postpones the heartbeat, because any bytes show a client that its connection works. */
   #broadcast(bytes: Buffer): void {
+    if (!this.#isClosed) this.#heartbeat.refresh();
     for (const client of this.#clients) {
       if (this.#slowClients.has(client)) continue;
       client.write(bytes);
