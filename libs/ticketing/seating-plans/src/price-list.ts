@@ -129,7 +129,8 @@ function formatRun({ row, from, step, count, price, index }: Run): string {
 }
 
 function parseRun(text: string, start: number): Run {
-  const [row = '', ...numbers] = text.slice(start, text.indexOf('\n', start)).split(' ');
-  const [from = 0, step = 0, count = 0, price = 0, index = 0] = numbers.map(Number);
-  return { row, from, step, count, price, index };
+  let end = start - 1;
+  const word = (last = ' '): string => text.slice(end + 1, (end = text.indexOf(last, end + 1)));
+  const number = (last?: string): number => Number(word(last));
+  return { row: word(), from: number(), step: number(), count: number(), price: number(), index: number('\n') };
 }
