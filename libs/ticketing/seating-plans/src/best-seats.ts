@@ -130,7 +130,8 @@ export class SeatPicker {
 
   #bestGroup(blocks: readonly Block[], count: number, isFree: IsFree, isTidy: boolean, firstUntaken: FirstUntaken) {
     let best: { readonly seats: readonly number[]; readonly cost: number } | null = null;
-    for (const { seats, bestFirst } of blocks) {
+    for (const { seats, bestFirst, cost } of blocks) {
+      if (best !== null && cost >= best.cost) break;
       const first = firstUntaken(bestFirst);
       if (first === undefined || (best !== null && (this.#costs[first] ?? 0) >= best.cost)) continue;
       const group = this.#bestInBlock(seats, count, isFree, isTidy);
