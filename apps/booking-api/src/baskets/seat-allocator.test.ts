@@ -9,7 +9,7 @@ it('E6: serves other buyers during a slow read of the hall, and does not offer t
   const held: string[] = [];
   let response = Promise.resolve();
   const allocator = new SeatAllocator(layoutOf([1, 2, 3, 4, 5].map((number) => seatAt(`A-${number}`, number, 1))), {
-    async readSeats(seatIds) {
+    async readHall(seatIds) {
       const sold = { state: 'SOLD', epoch: 1, orderId: '', reservationId: '' } as const;
       const states = seatIds.map((seatId) => (held.includes(seatId) ? sold : ({ state: 'FREE' } as const)));
       await response;
@@ -42,12 +42,12 @@ it.each([
   let now = 0;
   using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   const layout = layoutOf(Array.from({ length: 1000 }, (_, index) => seatAt(`A-${index + 1}`, index + 1, 1)));
-  const readSeats = vi.fn(async (seatIds: readonly string[]) => seatIds.map(() => ({ state: 'FREE' }) as const));
-  const allocator = new SeatAllocator(layout, { readSeats }, coreShare);
+  const readHall = vi.fn(async (seatIds: readonly string[]) => seatIds.map(() => ({ state: 'FREE' }) as const));
+  const allocator = new SeatAllocator(layout, { readHall }, coreShare);
   const hold = async () => ({ refused: [] });
   for (; now < 6000; now += 600)
     await allocator.allocate({ wish: { count: 1 }, own: new Set(), excluded: new Set(), hold });
-  expect(readSeats).toHaveBeenCalledTimes(reads);
+  expect(readHall).toHaveBeenCalledTimes(reads);
 });
 
 /** Sells 2,000 places in pairs. The instances take turns. */
@@ -64,9 +64,9 @@ async function sell(instances: number, buyersPerSecond: number, standing = false
   const layout = layoutOf(seats, { sections: [{ name: 'S', standing }] });
   const taken = new Set<string>();
   const sold = { state: 'SOLD', epoch: 1, orderId: '', reservationId: '' } as const;
-  const readSeats = async (seatIds: readonly string[]) =>
+  const readHall = async (seatIds: readonly string[]) =>
     seatIds.map((seatId) => (taken.has(seatId) ? sold : ({ state: 'FREE' } as const)));
-  const allocators = Array.from({ length: instances }, () => new SeatAllocator(layout, { readSeats }, 0.2));
+  const allocators = Array.from({ length: instances }, () => new SeatAllocator(layout, { readHall }, 0.2));
   let lostRaces = 0;
   const hold = async (seatIds: readonly string[]) => {
     const refused = seatIds.filter((seatId) => taken.has(seatId)).map((seatId) => ({ seatId }));

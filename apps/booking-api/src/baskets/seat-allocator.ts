@@ -41,7 +41,7 @@ const SMALL_HALL = 5000;
 export class SeatAllocator {
   readonly #layout: HallLayout;
   readonly #picker: SeatPicker;
-  readonly #locks: Pick<SeatLock, 'readSeats'>;
+  readonly #locks: Pick<SeatLock, 'readHall'>;
   readonly #agesPerRoutineRead: number;
   readonly #taken: Uint8Array;
   /** When a hold last showed the state of each seat. A read that began before that time knows less about the seat. */
@@ -57,7 +57,7 @@ export class SeatAllocator {
   #readAt = -Infinity;
 
   /** With a part of a core, routine reads are rarer, so that they take the same share of the CPU time. */
-  constructor(layout: HallLayout, locks: Pick<SeatLock, 'readSeats'>, coreShare = 1) {
+  constructor(layout: HallLayout, locks: Pick<SeatLock, 'readHall'>, coreShare = 1) {
     this.#agesPerRoutineRead = AGES_PER_ROUTINE_READ / coreShare;
     this.#layout = layout;
     this.#picker = new SeatPicker(layout);
@@ -161,7 +161,7 @@ export class SeatAllocator {
 
   async #read(seats: readonly number[]): Promise<void> {
     const at = performance.now();
-    const states = await this.#locks.readSeats(seats.map((seat) => this.#layout.seatIdOf(seat)));
+    const states = await this.#locks.readHall(seats.map((seat) => this.#layout.seatIdOf(seat)));
     seats.forEach((seat, index) => {
       if ((this.#learnedAt[seat] ?? 0) <= at) this.#mark(seat, states[index]?.state !== 'FREE');
     });

@@ -25,7 +25,7 @@ it.each([
 ] as const)(
   'E24: two readings of $nights nights in the form $form need $builds builds',
   async ({ nights, form, builds }) => {
-    const stores = { readLiveReservations: async () => [], readSeats: vi.fn<() => Promise<[]>>(async () => []) };
+    const stores = { readLiveReservations: async () => [], readHall: vi.fn<() => Promise<[]>>(async () => []) };
     const service = new SeatListService(stores as never, stores as never, { SEAT_LIST_CACHE_MS: 600_000 });
     const entries = Array.from({ length: nights }, () => ({
       event: { eventId: 'tour', currency: 'EUR' },
@@ -34,6 +34,6 @@ it.each([
       parkedSeats: new Set(),
     }));
     for (const entry of [...entries, ...entries]) await service.read(entry as never, form);
-    expect(stores.readSeats).toHaveBeenCalledTimes(builds);
+    expect(stores.readHall).toHaveBeenCalledTimes(builds);
   },
 );

@@ -84,17 +84,17 @@ export class SeatListService {
         formatSeatId({ eventId: event.eventId, section, row, number: from + place }),
       ),
     );
-    const [sold, locks] = await Promise.allSettled([
-      this.catalogue.readLiveReservations(seatIds),
-      this.seatLock.readSeats(seatIds),
-    ]);
+    const [locks] = await Promise.allSettled([this.seatLock.readHall(seatIds)]);
+    const locked = locks.status === 'fulfilled' ? locks.value : [];
+    // A seat is sold if either source says so.
+    const others = seatIds.filter((_, index) => locked[index]?.state !== 'SOLD');
+    const [sold] = await Promise.allSettled([this.catalogue.readLiveReservations(others)]);
     if (sold.status === 'rejected' && locks.status === 'rejected') {
       throw new BookingProblem('STATUS_UNAVAILABLE', undefined, { cause: sold.reason });
     }
     const soldSeats = sold.status === 'fulfilled' ? toSeatIds(sold.value) : new Set<string>();
-    const locked = locks.status === 'fulfilled' ? locks.value : [];
     const states = seatIds
-      .map((seatId, index) => symbols[stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), locked[index])])
+      .map((seatId, index) => symbols[stateOf(soldSeats.has(seatId), parkedSeats.has(seatId), locked[index]?.state)])
       .join('');
     let end = 0;
     return {
@@ -150,7 +150,7 @@ function toSeatIds(reservations: readonly LiveReservation[]): ReadonlySet<string
   return new Set(reservations.map((reservation) => reservation.seatId));
 }
 
-function stateOf(isSold: boolean, isParked: boolean, lock: SeatState | undefined): SeatState['state'] {
-  if (isSold) return 'SOLD';
-  return isParked ? 'HELD' : (lock?.state ?? 'FREE');
+function stateOf(isSold: boolean, isParked: boolean, lock: SeatState['state'] = 'FREE'): SeatState['state'] {
+  if (isSold || lock === 'SOLD') return 'SOLD';
+  return isParked ? 'HELD' : lock;
 }

@@ -11,7 +11,7 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
     async () => [{ state: 'HELD', sessionId: 'ann', lockedUntil: 0 }],
     () => Promise.reject(new Error('Redis is too slow')),
   ];
-  const seatLock = { readSeats: () => readings.shift()?.() ?? [{ state: 'FREE' }], isLoaded: () => true };
+  const seatLock = { readHall: () => readings.shift()?.() ?? [{ state: 'FREE' }], isLoaded: () => true };
   const counter = new SeatCounter(seatLock as unknown as SeatLock, createLogger({ service: 'test', level: 'silent' }));
   const entry = { event: { eventId: 'gala' }, prices: new Map([['gala:A-1-1', 50]]), parkedSeats: new Set() };
   const queue = {} as Queue;
@@ -26,12 +26,12 @@ it('Q5: knows whose basket has expired, also if a count has failed in between', 
 
 it('Q14: counts a hundred halls within one budget, and the one that is nearly sold out most often', async () => {
   const counted: string[] = [];
-  const readSeats = ([eventId]: string[]) => {
+  const readHall = ([eventId]: string[]) => {
     counted.push(eventId!);
     return Array.from({ length: eventId === '0' ? 2 : 2000 }, () => ({ state: 'FREE' }));
   };
   const logger = createLogger({ service: 'test', level: 'silent' });
-  const counter = new SeatCounter({ readSeats, isLoaded: () => true } as never, logger);
+  const counter = new SeatCounter({ readHall, isLoaded: () => true } as never, logger);
   const hallOf = (eventId: string) =>
     ({ event: { eventId }, prices: { size: 2000, keys: () => [eventId] }, parkedSeats: new Set() }) as never;
   const halls = new Map(Array.from({ length: 100 }, (_, date) => [{} as Queue, hallOf(`${date}`)]));

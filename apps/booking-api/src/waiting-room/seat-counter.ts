@@ -105,7 +105,7 @@ export class SeatCounter {
   async #read({ event, prices, parkedSeats }: CatalogueEntry, before?: Counted): Promise<Counted | null> {
     const at = Date.now();
     const seatIds = [...prices.keys()].filter((seatId) => !parkedSeats.has(seatId));
-    const states = await this.seatLock.readSeats(seatIds);
+    const states = await this.seatLock.readHall(seatIds);
     if (!(await this.seatLock.isLoaded(event.eventId, seatIds))) return null;
     const free = states.filter(({ state }) => state === 'FREE').length;
     const held = states.filter((seat) => seat.state === 'HELD');

@@ -34,6 +34,7 @@ import { type AcceptedOrder, responseOf, scanAcceptedOrders } from './accepted-o
 import { CheckoutStore } from './checkout-store.ts';
 import { SectionBaskets } from './cluster/section-baskets.ts';
 import { SectionOrders } from './cluster/section-orders.ts';
+import { HallMirror, type HallSeat } from './hall-mirror.ts';
 import { requestKey } from './keys.ts';
 import { LinkRequests } from './link-requests.ts';
 import { MailCounts } from './mail-counts.ts';
@@ -88,6 +89,7 @@ export class SeatLock {
   readonly workerReports: WorkerReports;
   readonly servers: ServerWatch;
   readonly #redis: RedisClient;
+  readonly #mirror: HallMirror;
   readonly #orders: SlotLocks | SectionOrders;
   readonly #baskets: SlotLocks | SectionBaskets;
   /** Undefined in a process that holds no seats, and so does not know the durations. */
@@ -107,6 +109,7 @@ export class SeatLock {
     this.servers = new ServerWatch(redis);
     this.workerReports = new WorkerReports(redis);
     this.#redis = redis;
+    this.#mirror = new HallMirror(redis);
     const orderMs = Math.max(options.lockTtlMs, MAX_PAYMENT_HOLD_MS);
     this.#maxHolds = options.basketHoldMs === undefined ? undefined : { basketMs: options.basketHoldMs, orderMs };
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
@@ -229,6 +232,11 @@ export class SeatLock {
   /** Returns the states in the order of `seatIds`, which must all belong to one event. */
   async readSeats(seatIds: readonly string[]): Promise<SeatState[]> {
     return (await readSeatValues(this.#redis, seatIds)).map(parseSeatValue);
+  }
+
+  /** Like `readSeats`, for a caller that reads a hall again and again: only the seats that have changed are transferred. */
+  readHall(seatIds: readonly string[]): Promise<HallSeat[]> {
+    return this.#mirror.read(seatIds);
   }
 
   /** Returns whether the seats of the event are loaded. They are not after Redis has lost its data. */
