@@ -43,8 +43,6 @@ export class HttpAdapter extends FastifyAdapter {
   constructor(shutdown: Shutdown, requestTimeoutMs = REQUEST_TIMEOUT_MS) {
     super({
       logger: false,
-      // The API has no Nest middleware, and each request would pass through the layer for it.
-      skipMiddie: true,
       bodyLimit: MAX_BODY_BYTES,
       requestTimeout: requestTimeoutMs,
       http: {
