@@ -90,6 +90,17 @@ describe('applying reservation events', () => {
     });
   });
 
+  it('writes an order only once if all its seats arrive together', async () => {
+    const events = created(orderOf('ann', 1, 1, 2, 3)).map((event) => ({ event, source: null }));
+    const { rows } = await fixture.database.transaction().execute(async (transaction) => {
+      const updates = sql<{ count: number }>`SELECT pg_stat_get_xact_tuples_updated('orders'::regclass) AS count`;
+      const before = (await updates.execute(transaction)).rows[0]?.count;
+      await applyReservationEvents(transaction, events, { now: NOW });
+      return sql`SELECT status, (${updates}) - ${before} AS updates FROM orders`.execute(transaction);
+    });
+    expect(rows).toEqual([{ status: 'CONFIRMED', updates: 0 }]);
+  });
+
   it('rejects a whole order if one of its seats is REJECTED, in any order of events', async () => {
     const winner = orderOf('ann', 1, 2);
     const order = orderOf('bob', 2, 1, 2, 3);

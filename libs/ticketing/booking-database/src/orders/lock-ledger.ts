@@ -30,7 +30,7 @@ export async function lockLedger(
   events: readonly ReservationEvent[],
 ): Promise<StoredState> {
   const seats = await lockSeats(transaction, unique(events.map((event) => event.seatId)));
-  await insertMissingOrders(transaction, events);
+  await insertMissingOrders(transaction, events, new Set(seats.map(({ id }) => id)));
   const orderIds = unique(events.map((event) => event.orderId));
   const orders = await lockOrders(transaction, orderIds);
   const reservations = await readReservations(transaction, {
@@ -127,16 +127,18 @@ async function lockSeats(transaction: BookingTransaction, seatIds: readonly stri
 }
 
 /**
- * Inserts missing orders that have several seats. Several workers may process these seats at the same time, and a row
- * must exist before it can be locked. The lock of the seat protects an order of one seat.
+ * Inserts missing orders that have further seats. Another worker may process those at the same time, and a row must exist
+ * before it can be locked. The locks of all its seats protect any other order, which is thus written only once.
  */
 async function insertMissingOrders(
   transaction: BookingTransaction,
   events: readonly ReservationEvent[],
+  lockedSeatIds: ReadonlySet<string>,
 ): Promise<void> {
   const orders = new Map<string, StoredOrder>();
   for (const event of events) {
-    if (event.orderSeats.length > 1 && !orders.has(event.orderId)) orders.set(event.orderId, openedOrder(event));
+    const isShared = event.orderSeats.some(({ seatId }) => !lockedSeatIds.has(seatId));
+    if (isShared && !orders.has(event.orderId)) orders.set(event.orderId, openedOrder(event));
   }
   if (orders.size === 0) return;
   await sql`${orderInsertion([...orders.values()])} ON CONFLICT (id) DO NOTHING`.execute(transaction);
