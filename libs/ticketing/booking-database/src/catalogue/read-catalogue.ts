@@ -2,6 +2,7 @@ import type { ReservationStatus, ReservedSeat } from '@seatlog/booking';
 import { type Hall, type HallSeat, type HallSection, type Logo, type StoredEvent } from '@seatlog/seating-plans';
 import { DEFAULT_DURATION_MS, type StoredHall } from '@seatlog/seating-plans/definitions';
 import { type Selectable, sql } from 'kysely';
+import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
 import type { EventsTable, SeatsTable } from '../schema.ts';
@@ -69,9 +70,11 @@ export async function countSeats(database: BookingDatabase, eventIds: readonly s
   return rows;
 }
 
+const eventById = compileOnce((database, eventId: string) => selectEvents(database).where('id', '=', eventId));
+
 /** Also finds an event that is over. */
 export async function readEvent(database: BookingDatabase, eventId: string): Promise<CatalogueEvent | null> {
-  return (await selectEvents(database).where('id', '=', eventId).executeTakeFirst()) ?? null;
+  return (await database.executeQuery(eventById(database, eventId))).rows[0] ?? null;
 }
 
 export interface StoredLogo extends Logo {
@@ -190,22 +193,36 @@ const seatColumns = [
   'status',
 ] as const;
 
+export type LabelRow = Pick<Selectable<SeatsTable>, 'row_name' | 'number' | 'row_label' | 'seat_label'>;
+
+export function labelsOf(
+  row: LabelRow,
+  section: HallSection,
+): Pick<HallSeat, 'sectionLabel' | 'rowLabel' | 'seatLabel' | 'standing'> {
+  return {
+    sectionLabel: section.title ?? section.name,
+    rowLabel: row.row_label ?? row.row_name,
+    seatLabel: row.seat_label ?? String(row.number),
+    standing: section.standing ?? false,
+  };
+}
+
 function toSeat(row: Omit<Selectable<SeatsTable>, 'event_id' | 'currency'>, section: HallSection): HallSeat {
-  const sectionLabel = section.title ?? section.name;
+  const { sectionLabel, rowLabel, seatLabel, standing } = labelsOf(row, section);
   return {
     seatId: row.id,
     section: section.name,
     row: row.row_name,
     number: row.number,
     sectionLabel,
-    rowLabel: row.row_label ?? row.row_name,
-    seatLabel: row.seat_label ?? String(row.number),
+    rowLabel,
+    seatLabel,
     category: row.category ?? sectionLabel,
     price: row.price,
     position: row.x === null || row.y === null ? null : { x: row.x, y: row.y },
     flags: row.flags.length === 0 ? NO_FLAGS : row.flags,
     blocked: row.status !== 'ON_SALE',
-    standing: section.standing ?? false,
+    standing,
     ...(row.has_zero_price && row.status === 'BLOCKED' && row.price === 0 && { hasZeroPrice: true }),
   };
 }

@@ -23,53 +23,43 @@ export interface OrderedSeat {
 
 /** Returns null if nothing has been recorded for the order yet. Seats without a recorded reservation are omitted. */
 export async function readOrder(database: BookingDatabase, orderId: string): Promise<OrderState | null> {
-  return toOrder(await selectRows(database, [orderId]));
+  return (await readOrderStates(database, [orderId]))[0] ?? null;
+}
+
+interface StateRow extends Omit<OrderedSeat, 'seatId' | 'source'> {
+  readonly orderId: string;
+  readonly orderStatus: OrderStatus;
+  readonly orderReason: EndReason | null;
+  readonly paymentReference: string | null;
+  /** Null if the order has no reservation. */
+  readonly seatId: string | null;
+  readonly partition: number | null;
+  readonly offset: number | null;
 }
 
 /** Like `readOrder`, for several orders. Those without a record are left out. */
 export async function readOrderStates(database: BookingDatabase, orderIds: readonly string[]): Promise<OrderState[]> {
-  const byOrder = Map.groupBy(await selectRows(database, orderIds), (row) => row.order_id);
-  return [...byOrder.values()].flatMap((rows) => toOrder(rows) ?? []);
+  // One index probe per order. A join would scan the reservations, whose statistics lag behind during a sale.
+  const { rows } = await sql<StateRow>`
+    SELECT o.id AS "orderId", o.status AS "orderStatus", o.reason AS "orderReason", payment_reference AS "paymentReference",
+           seat_id AS "seatId", r.status, r.reason, admitted_at AS "admittedAt", source_partition AS partition,
+           source_offset AS "offset"
+    FROM unnest(${[...new Set(orderIds)]}::uuid[]) AS requested (id)
+    CROSS JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o
+    LEFT JOIN LATERAL (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r ON true
+    ORDER BY seat_id`.execute(database);
+  return [...Map.groupBy(rows, (row) => row.orderId).values()].flatMap(toOrder);
 }
 
-function selectRows(database: BookingDatabase, orderIds: readonly string[]) {
-  return database
-    .selectFrom('orders')
-    .leftJoin('reservations', 'reservations.order_id', 'orders.id')
-    .where('orders.id', '=', anyOf(orderIds))
-    .select([
-      'orders.id as order_id',
-      'orders.status as order_status',
-      'orders.reason as order_reason',
-      'orders.payment_reference',
-      'reservations.seat_id',
-      'reservations.status',
-      'reservations.reason',
-      'reservations.admitted_at',
-      'reservations.source_partition',
-      'reservations.source_offset',
-    ])
-    .orderBy('reservations.seat_id')
-    .execute();
-}
-
-function toOrder(rows: Awaited<ReturnType<typeof selectRows>>): OrderState | null {
+function toOrder(rows: readonly StateRow[]): OrderState[] {
   const [order] = rows;
-  if (order === undefined) return null;
-  const seats = rows.flatMap((row): OrderedSeat[] => {
-    const { seat_id: seatId, status } = row;
-    if (seatId === null || status === null) return [];
-    const { source_partition: partition, source_offset: offset, reason, admitted_at: admittedAt } = row;
+  if (order === undefined) return [];
+  const seats = rows.flatMap(({ seatId, status, reason, admittedAt = null, partition, offset }): OrderedSeat[] => {
     const source = partition === null || offset === null ? null : { partition, offset };
-    return [{ seatId, status, reason, admittedAt, source }];
+    return seatId === null ? [] : [{ seatId, status, reason, admittedAt, source }];
   });
-  return {
-    orderId: order.order_id,
-    status: order.order_status,
-    reason: order.order_reason,
-    paymentReference: order.payment_reference,
-    seats,
-  };
+  const { orderId, orderStatus: status, orderReason: reason, paymentReference } = order;
+  return [{ orderId, status, reason, paymentReference, seats }];
 }
 
 /** Returns those of the orders of which the database has a record. */

@@ -1,4 +1,4 @@
-import { describeTicketPlace, type Venue } from '@seatlog/seating-plans';
+import { describeTicketPlace, type SeatFlag, type Venue } from '@seatlog/seating-plans';
 import { sortForm, surnameOf } from '@seatlog/booking';
 import type {
   ChannelTotals,
@@ -9,9 +9,8 @@ import type {
   UndoneAdmission,
 } from '@seatlog/contracts';
 import { sql } from 'kysely';
-import { type CatalogueEvent, findSeats, readEvent } from '../catalogue/read-catalogue.ts';
+import { type CatalogueEvent, type LabelRow, labelsOf, readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
-import { anyOf } from '../connection/expressions.ts';
 import { orderFields } from '../orders/ledger-rows.ts';
 import { hasOpenDispute } from '../payments/payments.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
@@ -20,9 +19,14 @@ import { countAdmissions, readOrderFigures, readTotals } from './order-figures.t
 import { placedAtOf, readTimeline } from './order-timeline.ts';
 import type { OrderRow, StoredTicket, TicketOrder } from './ticket-order.ts';
 
-interface TicketRow extends Omit<StoredTicket, 'place' | 'state'> {
-  readonly orderId: string;
+/** It arrives as JSON, where times are text. */
+interface TicketRow extends Omit<StoredTicket, 'place' | 'state' | 'admittedAt' | 'endedAt'>, LabelRow {
   readonly status: string;
+  readonly admittedAt: string | null;
+  readonly endedAt: string | null;
+  /** Null, like the other columns of the seat, if that has been deleted. */
+  readonly section: string | null;
+  readonly flags: readonly SeatFlag[];
 }
 
 const ORDERS_PER_READ = 500;
@@ -37,67 +41,41 @@ export class TicketRepository {
 
   /** Returns the orders in the order of the ids. Unknown ids are omitted. */
   async readOrders(orderIds: readonly string[]): Promise<TicketOrder[]> {
-    const { rows: orders } = await sql<OrderRow>`
-      SELECT ${orderFields}, o.settled_at AS "settledAt", c.name, c.email, accepted.at AS "acceptedAt", to_json(ARRAY(
-        SELECT previous FROM event_moves AS m WHERE m.event_id = o.event_id AND moved_at > accepted.at ORDER BY moved_at
-      )) AS "earlierSchedules", (
+    // One index probe per row. A join would scan whole tables, whose statistics lag behind during a sale.
+    const { rows: orders } = await sql<OrderRow & { readonly tickets: readonly TicketRow[] | null }>`
+      SELECT ${orderFields}, o.settled_at AS "settledAt", c.name, c.email, accepted.at AS "acceptedAt", tickets, (
+        SELECT coalesce(json_agg(previous ORDER BY moved_at), '[]') FROM event_moves AS m
+        WHERE m.event_id = o.event_id AND moved_at > accepted.at
+      ) AS "earlierSchedules", (
         SELECT CASE WHEN disputes @> '[{"status": "lost"}]' THEN 'lost' WHEN ${hasOpenDispute} THEN 'open' END
         FROM payments WHERE reference = o.payment_reference AND order_id = o.id
       ) AS dispute
       FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
-      JOIN orders AS o USING (id) LEFT JOIN contacts AS c ON c.order_id = o.id
+      CROSS JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o
+      LEFT JOIN LATERAL (SELECT * FROM contacts WHERE order_id = o.id OFFSET 0) AS c ON true
       CROSS JOIN LATERAL (
-        SELECT coalesce(min(occurred_at), o.created_at) AS at
+        SELECT coalesce(min(occurred_at), o.created_at) AS at, json_agg(ticket ORDER BY length(seat_id), seat_id) AS tickets
         FROM (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r
+        LEFT JOIN LATERAL (SELECT * FROM seats WHERE id = r.seat_id OFFSET 0) AS s ON true
+        CROSS JOIN LATERAL (
+          SELECT r.id AS "reservationId", seat_id AS "seatId", r.price AS amount, r.status, reason,
+                 admitted_at AS "admittedAt", ended_at AS "endedAt", source_partition AS partition, source_offset AS "offset",
+                 coalesce((SELECT gate FROM admissions WHERE reservation_id = r.id), '') AS gate,
+                 section, row_name, number, row_label, seat_label, flags
+        ) AS ticket
       ) AS accepted
       ORDER BY position`.execute(this.#database);
-    if (orders.length === 0) return [];
-    // A busy process takes long to notice each response, so these do not wait for each other.
-    const [{ rows, seats }, events] = await Promise.all([this.#readSeats(orderIds), this.#readEvents(orders)]);
-    const byOrder = Map.groupBy(rows, ({ orderId }) => orderId);
-    return orders.map((order) => ({
-      ...order,
-      createdAt: placedAtOf(order, order.acceptedAt) ?? order.acceptedAt,
-      event: events.get(order.eventId) ?? null,
-      venue: describeVenue(events.get(order.eventId)?.venue ?? null),
-      tickets: (byOrder.get(order.orderId) ?? []).map((row) => {
-        const seat = seats.get(row.seatId);
-        const place = seat === undefined ? row.seatId : describeTicketPlace(seat);
-        // Fulfilment may not have reached this order of a cancelled event yet (P15).
-        const isVoid = Boolean(events.get(order.eventId)?.cancelledAt);
-        const state = isVoid ? 'cancelled' : stateOf(row, order);
-        const reason = row.reason ?? (isVoid ? 'EVENT_CANCELLED' : null);
-        return {
-          ...row,
-          reason,
-          place,
-          flags: seat?.flags,
-          state,
-          disputed: state === 'valid' && order.dispute === 'open',
-        };
-      }),
-    }));
-  }
-
-  async #readSeats(
-    orderIds: readonly string[],
-  ): Promise<{ rows: TicketRow[]; seats: Awaited<ReturnType<typeof findSeats>> }> {
-    const rows: TicketRow[] = await this.#database
-      .selectFrom('reservations as r')
-      .leftJoin('admissions as a', 'a.reservation_id', 'r.id')
-      .select(['r.order_id as orderId', 'r.id as reservationId', 'r.seat_id as seatId', 'r.price as amount'])
-      .select(['r.status', 'r.reason', 'r.admitted_at as admittedAt', 'r.ended_at as endedAt'])
-      .select(['r.source_partition as partition', 'r.source_offset as offset'])
-      .select(({ fn }) => fn.coalesce('a.gate', sql.lit('')).as('gate'))
-      .where('r.order_id', '=', anyOf(orderIds))
-      .orderBy(({ fn }) => fn('length', ['r.seat_id']))
-      .orderBy('r.seat_id')
-      .execute();
-    const seats = await findSeats(
-      this.#database,
-      rows.map(({ seatId }) => seatId),
-    );
-    return { rows, seats };
+    const events = await this.#readEvents(orders);
+    return orders.map((order) => {
+      const event = events.get(order.eventId) ?? null;
+      return {
+        ...order,
+        createdAt: placedAtOf(order, order.acceptedAt) ?? order.acceptedAt,
+        event,
+        venue: describeVenue(event?.venue ?? null),
+        tickets: (order.tickets ?? []).map((row) => toTicket(row, order, event)),
+      };
+    });
   }
 
   async #readEvents(orders: readonly OrderRow[]): Promise<Map<string, CatalogueEvent | null>> {
@@ -188,6 +166,29 @@ async function* inParts<Part>(
     next?.catch(() => {});
     yield await current;
   }
+}
+
+function toTicket(row: TicketRow, order: OrderRow, event: CatalogueEvent | null): StoredTicket {
+  const { reservationId, seatId, amount, gate, partition, offset, section: name } = row;
+  const section = name === null ? null : (event?.sections.find((each) => each.name === name) ?? { name });
+  // Fulfilment may not have reached this order of a cancelled event yet (P15).
+  const isVoid = Boolean(event?.cancelledAt);
+  const state = isVoid ? 'cancelled' : stateOf(row, order);
+  return {
+    reservationId,
+    seatId,
+    place: section === null ? seatId : describeTicketPlace({ seatId, ...labelsOf(row, section) }),
+    flags: section === null ? undefined : row.flags,
+    amount,
+    state,
+    reason: row.reason ?? (isVoid ? 'EVENT_CANCELLED' : null),
+    admittedAt: row.admittedAt === null ? null : new Date(row.admittedAt),
+    gate,
+    endedAt: row.endedAt === null ? null : new Date(row.endedAt),
+    partition,
+    offset,
+    disputed: state === 'valid' && order.dispute === 'open',
+  };
 }
 
 /** A seat of a pending order is not valid yet, because another seat can still fail the order. */
