@@ -84,7 +84,8 @@ function deliveryOf(requests: MailRequest[], settings: Partial<MailConfiguration
     onTestFinished(stop);
     return pass(ms);
   };
-  const outcomes = () => mails.saveOutcomes.mock.calls.flat(2).map((each) => ({ ...each, messageId: undefined }));
+  const outcomes = () =>
+    mails.saveOutcomes.mock.calls.flat(2).map((each) => ({ ...each, messageId: undefined, mailId: undefined }));
   return { due, mails, sent, readOrders, isCurrent, send, close, registry, run, stop, outcomes, giveWay };
 }
 type Delivery = ReturnType<typeof deliveryOf>;

@@ -43,7 +43,7 @@ const RENEWAL_MS = 10_000;
 /** The next mails are written while the senders are busy. */
 const IN_FLIGHT_WITH_SERVER = 2 * SENDERS;
 /** Mails for the mailbox wait for no server, so more of them can share a statement. */
-const MAX_IN_FLIGHT = 50;
+const MAX_IN_FLIGHT = 500;
 /** How long a stop waits for the responses of the mail server, and in all. A shutdown has ten seconds. */
 const LAST_RESPONSE_MS = 7000;
 const STOP_TIMEOUT_MS = 9000;
@@ -182,8 +182,8 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
   }
 
   /** Waits for the database, because a mail whose outcome is not stored is due again. */
-  async #save(messageId: string, outcome: MailOutcome): Promise<void> {
-    await retry(() => this.#saves.run({ ...outcome, messageId }), {
+  async #save({ messageId, mailId }: DueMail, outcome: MailOutcome): Promise<void> {
+    await retry(() => this.#saves.run({ ...outcome, messageId, mailId }), {
       isTransient: (error) => isOutage(error) && !this.#loop.signal.aborted,
       onRetry: (error) =>
         this.logger.warn({ cause: errorMessage(error) }, 'cannot store the outcome of a mail, retrying'),
@@ -195,14 +195,14 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
   }
 
   async #deliver(mail: DueMail): Promise<void> {
-    const { messageId, orderId, attempts } = mail;
+    const { orderId, attempts } = mail;
     this.#progress.begin();
     let outcome = await this.#whileLeased(mail, () => this.#send(mail)).catch((error) => postponed(mail, error));
     try {
-      await this.#save(messageId, outcome).catch((error: unknown) => {
+      await this.#save(mail, outcome).catch((error: unknown) => {
         if (isOutage(error)) throw error;
         outcome = postponed(mail, error);
-        return this.#save(messageId, outcome);
+        return this.#save(mail, outcome);
       });
       this.#attempts.inc({ outcome: outcome.status.toLowerCase() });
       // The response of the server is only stored with the order, because it can contain the address.

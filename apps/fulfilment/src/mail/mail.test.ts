@@ -108,7 +108,9 @@ it('E17: names the organiser and a restricted view, and their markup stays text'
 it('T15: does not send a mail again that is due in a restored database', async () => {
   const { order, record } = await buy('anna@example.org');
   await hasStatus(order, 'SENT');
-  await mails.saveOutcomes([{ messageId: record.messageId, status: 'DUE', error: 'before the backup', delayMs: 0 }]);
+  await mails.saveOutcomes([
+    { messageId: record.messageId, mailId: 1, status: 'DUE', error: 'before the backup', delayMs: 0 },
+  ]);
   await hasStatus(order, 'SENT');
   expect(received).toHaveLength(1);
 });
@@ -246,7 +248,8 @@ it('E10: the mailbox keeps the latest hundred mails of a backlog, and waits for 
   await expect.poll(async () => (await mails.readMailbox()).map(({ mailId }) => mailId)).toEqual(latest);
 
   const message = (await mails.readMessage(latest[0]!))!;
-  const keep = (index: number) => ({ messageId: backlog[index]!.messageId, status: 'KEPT', message }) as const;
+  const keep = (index: number) =>
+    ({ messageId: backlog[index]!.messageId, mailId: index, status: 'KEPT', message }) as const;
   await stored.database.transaction().execute(async (other) => {
     await sql`UPDATE mails SET message = '{}' WHERE message_id = ${backlog[0]!.messageId}`.execute(stored.database);
     await sql`SELECT FROM mails WHERE message_id = ${backlog[0]!.messageId} FOR UPDATE`.execute(other);

@@ -5,13 +5,16 @@ import type { Content } from './content.ts';
 import type { Block } from './layout.ts';
 
 const LOGO_CID = 'logo@seatlog';
+/** The mails that are written together share their logo. */
+const encodedLogos = new WeakMap<StoredLogo, string>();
 
 /** The logo is attached, because mail programs do not load images from the web until their user agrees. */
 export function withOrganiser(content: Content, organiser: Organiser, logo: StoredLogo | null): Content {
   const blocks = [...content.blocks, ...footerOf(organiser)];
   if (logo === null) return { ...content, blocks };
   const { format, width, height, bytes } = logo;
-  const file = { filename: `logo.${format}`, contentType: `image/${format}`, content: bytes.toString('base64') };
+  const encoded = encodedLogos.getOrInsertComputed(logo, () => bytes.toString('base64'));
+  const file = { filename: `logo.${format}`, contentType: `image/${format}`, content: encoded };
   return {
     ...content,
     blocks: [{ type: 'logo', text: organiser.name, cid: LOGO_CID, width, height }, ...blocks],

@@ -2,7 +2,7 @@ import type { Payment } from '@seatlog/booking';
 import type { FailedMails, MailboxEntry, MailMessage, MailSummary } from '@seatlog/contracts';
 import { sql } from 'kysely';
 import { addMissedNotices, type OrderOfEvent, type Schedule } from '../catalogue/event-moves.ts';
-import type { StoredLogo } from '../catalogue/read-catalogue.ts';
+import { readLogo, type StoredLogo } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { ageMs, fromNow } from '../connection/expressions.ts';
 import { isReplaying } from '../connection/replaying.ts';
@@ -97,7 +97,7 @@ export type MailOutcome =
   | { readonly status: 'DUE'; readonly error: string; readonly delayMs: number; readonly isOutage?: true };
 
 /** It has the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
-export type SettledMail = MailOutcome & Pick<NewMail, 'messageId'>;
+export type SettledMail = MailOutcome & Pick<DueMail, 'messageId' | 'mailId'>;
 
 /** The mails that buyers are owed, their outcomes, and the built-in mailbox. */
 export class MailRepository {
@@ -109,15 +109,16 @@ export class MailRepository {
 
   /** Omits orders without an address, and repeated message ids. Returns the number of new mails. */
   async add(mails: readonly NewMail[]): Promise<number> {
+    const orderIds = mails.map(({ orderId }) => orderId);
     const { rows } = await sql`
       INSERT INTO mails (message_id, order_id, request, next_attempt_at)
       SELECT message_id, order_id, request::jsonb, now() + delay_ms * interval '1 millisecond' FROM unnest(
         ${mails.map(({ messageId }) => messageId)}::uuid[],
-        ${mails.map(({ orderId }) => orderId)}::uuid[],
+        ${orderIds}::uuid[],
         ${mails.map(({ request }) => JSON.stringify(request))}::text[],
         ${mails.map(({ request }) => (request.kind === 'cancellation' ? CANCELLATION_DELAY_MS : 0))}::integer[]
       ) WITH ORDINALITY AS mail (message_id, order_id, request, delay_ms, position)
-      JOIN contacts USING (order_id) WHERE email IS NOT NULL
+      WHERE order_id = ANY(ARRAY(SELECT order_id FROM contacts WHERE order_id = ANY(${orderIds}::uuid[]) AND email IS NOT NULL))
       ORDER BY position ON CONFLICT DO NOTHING RETURNING id`.execute(this.#database);
     return rows.length;
   }
@@ -134,32 +135,34 @@ export class MailRepository {
    * A mail that waits for a capture is put back, for longer the older it is. `savePayments` makes it due again.
    */
   async claim(limit: number, leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
+    // A join would scan the table, whose statistics lag behind during a sale.
+    const isWaiting = sql`(id IN (TABLE waiting))`;
     const statement = sql<DueMail & { isWaiting: boolean }>`
       WITH due AS MATERIALIZED (
-        SELECT id FROM mails AS mail
+        SELECT id, order_id, request FROM mails AS mail
         WHERE status = 'DUE' AND next_attempt_at <= now() AND id <> ALL(${ownIds}::bigint[]) AND NOT ${isReplaying}
           AND NOT (${isNotice} AND EXISTS (
             SELECT FROM (SELECT * FROM mails WHERE order_id = mail.order_id AND id < mail.id OFFSET 0) AS earlier
             WHERE status = 'DUE' AND (attempts > 0 OR next_attempt_at <= now()) OFFSET 0
           ))
         ORDER BY ${isNotice}, next_attempt_at LIMIT ${limit} FOR UPDATE SKIP LOCKED
-      ), checked AS MATERIALIZED (
-        SELECT id, ${awaitsCapture} AS is_waiting FROM mails AS mail WHERE id = ANY(ARRAY(SELECT id FROM due))
+      ), waiting AS MATERIALIZED (
+        SELECT id FROM due AS mail WHERE ${awaitsCapture}
       )
-      UPDATE mails SET attempts = attempts + (NOT is_waiting)::integer, next_attempt_at = now() + CASE
-        WHEN is_waiting THEN least(greatest(3 * (now() - created_at), interval '3 seconds'), interval '2 minutes')
+      UPDATE mails SET attempts = attempts + (NOT ${isWaiting})::integer, next_attempt_at = now() + CASE
+        WHEN ${isWaiting} THEN least(greatest(3 * (now() - created_at), interval '3 seconds'), interval '2 minutes')
         ELSE ${leaseMs} * interval '1 millisecond' END
-      FROM checked WHERE mails.id = checked.id
-      RETURNING mails.id AS "mailId", message_id AS "messageId", order_id AS "orderId", request, attempts,
-                is_waiting AS "isWaiting"`;
+      WHERE id = ANY(ARRAY(SELECT id FROM due))
+      RETURNING id AS "mailId", message_id AS "messageId", order_id AS "orderId", request, attempts,
+                ${isWaiting} AS "isWaiting"`;
     const { rows } = await executeAlone(this.#database, statement);
-    const due = rows.flatMap(({ isWaiting, ...mail }) => (isWaiting ? [] : mail));
+    const due = rows.flatMap(({ isWaiting: waits, ...mail }) => (waits ? [] : mail));
     return { due, postponed: rows.length - due.length };
   }
 
   /** Returns one for each id, in their order. */
   async readBackgrounds(orderIds: readonly string[]): Promise<MailBackground[]> {
-    const { rows } = await sql<MailBackground & { readonly bytes: Buffer | null }>`
+    const { rows } = await sql<Omit<MailBackground, 'logo'> & { readonly logoOf: string | null }>`
       SELECT (
         SELECT coalesce(json_agg(mail ORDER BY id), '[]') FROM (
           SELECT id, message_id AS "messageId", order_id AS "orderId", request, status,
@@ -170,15 +173,14 @@ export class MailRepository {
       ) AS mails, (
         SELECT json_build_object('status', status, 'refunds', refunds) FROM payments
         WHERE order_id = o.id AND reference = o.payment_reference
-      ) AS payment, e.organiser -> 'logo' AS logo, e.logo AS bytes
+      ) AS payment, CASE WHEN e.logo IS NOT NULL THEN e.id END AS "logoOf"
       FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
       LEFT JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o ON true
       LEFT JOIN events AS e ON e.id = o.event_id ORDER BY position`.execute(this.#database);
-    return rows.map(({ mails, payment, logo, bytes }) => ({
-      mails,
-      payment,
-      logo: logo && bytes && { ...logo, bytes },
-    }));
+    const logos = new Map<string | null, StoredLogo | null>();
+    for (const eventId of new Set(rows.flatMap(({ logoOf }) => logoOf ?? [])))
+      logos.set(eventId, await readLogo(this.#database, eventId));
+    return rows.map(({ mails, payment, logoOf }) => ({ mails, payment, logo: logos.get(logoOf) ?? null }));
   }
 
   async renew({ mailId, attempts }: Pick<DueMail, 'mailId' | 'attempts'>, leaseMs: number): Promise<void> {
@@ -191,27 +193,31 @@ export class MailRepository {
   }
 
   async saveOutcomes(outcomes: readonly SettledMail[]): Promise<void> {
-    const messageIds = outcomes.map(({ messageId }) => messageId);
+    const keptIds = outcomes.flatMap(({ status, mailId }) => (status === 'KEPT' ? mailId : [])).sort((a, b) => b - a);
+    // A message that the later ones push out of the mailbox at once is not stored.
+    const oldestShown = keptIds[MAILBOX_SIZE - 1] ?? 0;
+    const rows = outcomes.map((each) => ({
+      ...each,
+      ...('error' in each && { error: each.error.replaceAll('\0', '').toWellFormed() }),
+      ...(each.mailId < oldestShown && { message: null }),
+    }));
     const statement = sql`
-      UPDATE mails SET status = outcome.status, error = outcome.error, message = outcome.message::jsonb,
-                       next_attempt_at = now() + delay_ms * interval '1 millisecond',
-                       attempts = CASE WHEN is_outage THEN least(attempts, ${STUCK_AFTER_ATTEMPTS}) ELSE attempts END
-      FROM unnest(
-        ${messageIds}::uuid[],
-        ${outcomes.map(({ status }) => status)}::text[],
-        ${outcomes.map((each) => ('error' in each ? each.error.replaceAll('\0', '') : null))}::text[],
-        ${outcomes.map((each) => ('message' in each ? JSON.stringify(each.message) : null))}::text[],
-        ${outcomes.map((each) => ('delayMs' in each ? each.delayMs : 0))}::float8[],
-        ${outcomes.map((each) => 'isOutage' in each)}::boolean[]
-      ) AS outcome (message_id, status, error, message, delay_ms, is_outage)
-      WHERE mails.message_id = outcome.message_id AND mails.message_id = ANY(${messageIds}::uuid[])`;
+      UPDATE mails SET status = outcome.status, error = outcome.error, message = outcome.message,
+                       next_attempt_at = now() + coalesce("delayMs", 0) * interval '1 millisecond',
+                       attempts = CASE WHEN "isOutage" THEN least(attempts, ${STUCK_AFTER_ATTEMPTS}) ELSE attempts END
+      FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb)
+        AS outcome ("messageId" uuid, status text, error text, message jsonb, "delayMs" float8, "isOutage" boolean)
+      WHERE message_id = "messageId" AND message_id = ANY(${outcomes.map(({ messageId }) => messageId)}::uuid[])`;
     await executeAlone(this.#database, statement);
-    if (!outcomes.some(({ status }) => status === 'KEPT')) return;
-    // Two processes that waited for each other's rows would deadlock.
+    if (keptIds.length === 0) return;
+    // Two processes that waited for each other's rows would deadlock. The limit makes the planner use the index.
     await sql`
       UPDATE mails SET message = NULL WHERE id = ANY(ARRAY(
         SELECT id FROM mails
-        WHERE id = ANY(ARRAY(SELECT id FROM mails WHERE message IS NOT NULL ORDER BY id DESC OFFSET ${MAILBOX_SIZE}))
+        WHERE id = ANY(ARRAY(
+          SELECT id FROM mails WHERE message IS NOT NULL
+          ORDER BY id DESC OFFSET ${sql.lit(MAILBOX_SIZE)} LIMIT ${sql.lit(2 * MAILBOX_SIZE)}
+        ))
         FOR UPDATE SKIP LOCKED
       ))`.execute(this.#database);
   }
