@@ -366,7 +366,7 @@ export async function postponePayment(
 /**
  * ON CONFLICT finds the rows by their key and in order, whatever the planner knows about the table. A row that a restore has
  * removed is not inserted, because it must come back after its order. The mails that have waited for a capture become due,
- * also if it has failed, so that they are dropped.
+ * also if it has failed, so that they are dropped. Those that are due are locked too, because a claim may be putting them back.
  */
 async function updatePayments(
   database: BookingDatabase | BookingTransaction,
@@ -388,8 +388,13 @@ async function updatePayments(
   const decided = rows.filter(({ status }) => status !== 'AUTHORIZED').map(({ orderId }) => orderId);
   const statement = sql`
     WITH released AS (
-      UPDATE mails SET next_attempt_at = least(next_attempt_at, now())
-      WHERE order_id = ANY(${decided}::uuid[]) AND attempts = 0 AND request->>'kind' IN ('confirmation', 'moved')
+      UPDATE mails SET next_attempt_at = now() WHERE id = ANY(ARRAY(
+        SELECT id FROM (
+          SELECT id, next_attempt_at FROM mails
+          WHERE order_id = ANY(${decided}::uuid[]) AND attempts = 0 AND request->>'kind' IN ('confirmation', 'moved')
+          OFFSET 0 FOR NO KEY UPDATE
+        ) AS unsent WHERE next_attempt_at > now()
+      ))
     )
     INSERT INTO payments AS stored (order_id, reference, event_id, amount, currency, status, capture_failure, refunds,
                                     provider_refunds, disputes, refunded, claim, attempts, error, error_code, due_at)
