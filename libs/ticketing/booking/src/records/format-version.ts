@@ -2,14 +2,8 @@
  * Stored data names the version of its format, so that a release can refuse what a later one wrote instead of
  * misreading it. Data without a version has version 1. docs/reference/upgrading.md lists the formats.
  */
-import {
-  type Codec,
-  CodecError,
-  json,
-  type SchemaInput,
-  type SchemaOutput,
-  type StandardSchema,
-} from '@seatlog/kafka-client/topics';
+import { type Codec, CodecError, json, type SchemaInput, type SchemaOutput } from '@seatlog/kafka-client/topics';
+import { z } from 'zod';
 
 /** The record is valid for a later release, so a reader must not treat it as garbage. */
 export class NewerRecordError extends CodecError {
@@ -34,17 +28,20 @@ export function versionProblem(subject: string, found: unknown, latest: number):
  * Like `json`, but writes version `latest` into `field`, and throws a `NewerRecordError` for records of a later version.
  * Any JSON can have such a field, so `isOwn` decides whether a later release can have written the value.
  */
-export function versionedJson<Schema extends StandardSchema>(
+export function versionedJson<Schema extends z.ZodType>(
   schema: Schema,
   field: string,
   latest: number,
   isOwn: (value: object) => boolean,
 ): Codec<SchemaInput<Schema>, SchemaOutput<Schema>> {
-  const plain = json(schema);
+  // A compiled schema validates several times as fast. Most processes need few topics, so it is compiled on its first use.
+  let compiled: Schema | undefined;
+  const validateShape = (value: unknown) => (compiled ??= z.compile(schema))['~standard'].validate(value);
+  const plain = json<Pick<Schema, '~standard'>>({ '~standard': { ...schema['~standard'], validate: validateShape } });
   const validate = (value: unknown) => {
     const found = (value as Readonly<Record<string, unknown>> | null)?.[field];
     const problem = versionProblem('The record', found, latest);
-    if (problem === null) return schema['~standard'].validate(value);
+    if (problem === null) return validateShape(value);
     if (!Number.isInteger(found) || Number(found) <= latest) return { issues: [{ message: problem }] };
     if (isOwn(value as object)) throw new NewerRecordError(problem);
     return {
