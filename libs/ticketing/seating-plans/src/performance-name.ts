@@ -7,8 +7,12 @@ export interface Performance {
 
 /** By time zone. Creating a format takes far longer than using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
+/** All tickets and mails of a sale name the same start. */
+let latest: { readonly time: number; readonly timeZone: string; readonly parts: Intl.DateTimeFormatPart[] } | undefined;
 
 function partsOf({ startsAt, timeZone = 'UTC' }: Omit<Performance, 'name'>): Intl.DateTimeFormatPart[] {
+  const time = new Date(startsAt).getTime();
+  if (latest?.time === time && latest.timeZone === timeZone) return latest.parts;
   const format =
     formats.get(timeZone) ??
     new Intl.DateTimeFormat('en-GB', {
@@ -22,7 +26,8 @@ function partsOf({ startsAt, timeZone = 'UTC' }: Omit<Performance, 'name'>): Int
       timeZoneName: 'short',
     });
   formats.set(timeZone, format);
-  return format.formatToParts(new Date(startsAt));
+  latest = { time, timeZone, parts: format.formatToParts(time) };
+  return latest.parts;
 }
 
 /** Returns a date whose UTC fields are what the venue's clock shows at the start. */

@@ -1,8 +1,11 @@
 /** By time zone. Creating a format takes far longer than using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
+/** All mails of a sale name the same start. */
+let latest: { readonly ms: number; readonly timeZone: string; readonly text: string } | undefined;
 
 /** Returns a time as the venue's clock shows it, such as `Monday 1 March 2027 at 20:00 CET`. */
 export function formatVenueTime(time: Date, timeZone: string): string {
+  if (latest?.ms === time.getTime() && latest.timeZone === timeZone) return latest.text;
   const format =
     formats.get(timeZone) ??
     new Intl.DateTimeFormat('en-GB', {
@@ -16,5 +19,6 @@ export function formatVenueTime(time: Date, timeZone: string): string {
       timeZoneName: 'short',
     });
   formats.set(timeZone, format);
-  return format.format(time);
+  latest = { ms: time.getTime(), timeZone, text: format.format(time) };
+  return latest.text;
 }
