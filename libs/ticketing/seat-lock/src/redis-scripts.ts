@@ -95,7 +95,7 @@ function withPrelude(transition: string): string {
 local function transition()
 ${transition}
 end
-local result = refuse_newer_keys() or transition()
+local result = refusal or transition()
 append_changes()
 return result`;
 }

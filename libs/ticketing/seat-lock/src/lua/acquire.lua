@@ -29,11 +29,10 @@ end
 for i = 1, #labels do
   seat_keys[i] = KEYS[3 + i]
 end
-local time = now()
-local locked_until, lease_until = time + lock_ttl, time + lease
+local locked_until, lease_until = now + lock_ttl, now + lease
 
 local function lease_left(deadline)
-  return is_too_far(deadline, lease) and 0 or deadline - time
+  return is_too_far(deadline, lease) and 0 or deadline - now
 end
 
 local function hold(index, epoch, of_order, of_token)

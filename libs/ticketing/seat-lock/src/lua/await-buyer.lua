@@ -7,7 +7,7 @@ if redis.call('HGET', KEYS[2], 'claim') ~= ARGV[1] then
   return 0
 end
 redis.call('HSET', KEYS[2], 'state', 'unknown', 'lease', '0')
-local locked_until = now() + ARGV[2]
+local locked_until = now + ARGV[2]
 for i = 3, #KEYS do
   local raw = redis.call('GET', KEYS[i])
   local value = raw and fields(raw)

@@ -11,5 +11,5 @@ end
 if basket.extensions == 0 then
   return { 'none-left' }
 end
-extend_basket(KEYS[2], basket, ARGV[1], tonumber(ARGV[4] or now() + ARGV[3]), tonumber(ARGV[5] or basket.extensions - 1))
-return { 'extended', whole(basket.locked_until), whole(now()), basket.extensions }
+extend_basket(KEYS[2], basket, ARGV[1], tonumber(ARGV[4] or now + ARGV[3]), tonumber(ARGV[5] or basket.extensions - 1))
+return { 'extended', whole(basket.locked_until), whole(now), basket.extensions }

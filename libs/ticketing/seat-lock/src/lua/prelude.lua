@@ -46,13 +46,11 @@ end
 
 local clock = redis.call('TIME')
 local now_us = clock[1] * 1000000 + clock[2]
-local function now()
-  return math.floor(now_us / 1000)
-end
+local now = math.floor(now_us / 1000)
 
 -- Whether a deadline is further away than its duration allows, because it was set while the clock was ahead (T34).
 local function is_too_far(deadline, duration)
-  return deadline > now() + duration + CLOCK_MARGIN_MS
+  return deadline > now + duration + CLOCK_MARGIN_MS
 end
 
 -- Formatting a number takes as long as a command, and a script needs the same few numbers again and again.
@@ -86,7 +84,7 @@ end
 local function hold_seat(key, value, locked_until)
   -- Two commands, because SET has no PXAT before Redis 6.2.
   redis.call('SET', key, value)
-  redis.call('PEXPIREAT', key, whole(math.max(now() + 1, locked_until)))
+  redis.call('PEXPIREAT', key, whole(math.max(now + 1, locked_until)))
   record(key, 'h|' .. whole(locked_until))
 end
 
@@ -215,11 +213,8 @@ end
 -- The version of the keys if the script changes seats, and those are loaded.
 local prefix = string.match(KEYS[1], '^(.*}:)changes$')
 local loaded_version = prefix and tonumber(redis.call('HGET', prefix .. 'epochs', '#ready'))
-
--- Called before the script. Returns an error if a later release has written the keys that the script would change.
-local function refuse_newer_keys()
-  return loaded_version and loaded_version > VERSION and redis.error_reply('NEWER ' .. loaded_version)
-end
+-- Returned instead of running the script, if a later release has written the keys that it would change.
+local refusal = loaded_version and loaded_version > VERSION and redis.error_reply('NEWER ' .. loaded_version)
 
 -- Called after the script.
 local function append_changes()

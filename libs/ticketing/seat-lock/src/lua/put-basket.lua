@@ -29,7 +29,7 @@ if shared_until then
     basket, owned = { token = ARGV[3], locked_until = tonumber(shared_until), extensions = tonumber(ARGV[5]) }, {}
   end
 elseif next(owned) == nil then
-  basket = { token = ARGV[3], locked_until = now() + ARGV[4], extensions = tonumber(ARGV[5]) }
+  basket = { token = ARGV[3], locked_until = now + ARGV[4], extensions = tonumber(ARGV[5]) }
   if token ~= '' then
     return { 'gone' }
   end
@@ -38,7 +38,7 @@ elseif token ~= '' and token ~= basket.token then
 end
 
 local labels, free, kept = {}, {}, {}
-local result = { 'held', basket.token, whole(basket.locked_until), whole(now()), basket.extensions, '' }
+local result = { 'held', basket.token, whole(basket.locked_until), whole(now), basket.extensions, '' }
 for i = 4, 3 + ARGV[7] do
   local label = label_of(KEYS[i])
   local value = redis.call('GET', KEYS[i])

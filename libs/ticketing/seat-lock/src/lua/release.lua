@@ -31,10 +31,10 @@ end
 local basket = read_basket(KEYS[3])
 for key, value in pairs(mine) do
   local is_from_basket = request[3] and basket.token == request[3] and basket.listed[label_of(key)]
-  if is_from_basket and basket.extensions > 0 and basket.locked_until - now() < ARGV[2] / 2 then
-    extend_basket(KEYS[3], basket, value[4], now() + ARGV[2], basket.extensions - 1)
+  if is_from_basket and basket.extensions > 0 and basket.locked_until - now < ARGV[2] / 2 then
+    extend_basket(KEYS[3], basket, value[4], now + ARGV[2], basket.extensions - 1)
   end
-  if is_from_basket and basket.locked_until > now() then
+  if is_from_basket and basket.locked_until > now then
     put_in_basket(key, basket, value[4], value[10])
   else
     free_seat(key)

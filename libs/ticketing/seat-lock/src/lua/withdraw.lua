@@ -14,7 +14,7 @@ for i = 3, #KEYS do
   local raw = redis.call('GET', KEYS[i])
   local value = raw and fields(raw)
   if value and value[1] == 'H' and value[3] == request[2] and value[6] == ARGV[1] then
-    if previous_until > now() then
+    if previous_until > now then
       value[7], value[8] = whole(previous_until), '0'
       hold_seat(KEYS[i], table.concat(value, '|'), previous_until)
     else
