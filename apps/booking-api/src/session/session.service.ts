@@ -4,6 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { acceptedSecrets, BookingProblem, signSession, type TokenSecrets, verifySession } from '@seatlog/booking';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import { parseCookie, stringifySetCookie } from 'cookie';
+import { LRUCache } from 'lru-cache';
 import type { Configuration } from '../configuration.ts';
 import { type Cookie, copiesOf, copiesToDelete, copyName, firstSession, isFirstVisit } from './session-copies.ts';
 
@@ -15,10 +16,15 @@ export interface OrderIdentity {
   readonly cardToken: string;
 }
 
+interface OwnCookie {
+  readonly name: string;
+  readonly id: string;
+}
+
 const COOKIE_NAME = new RegExp(`^${SESSION_COOKIE}(-\\d+)?$`);
 const SESSION_ID_BYTES = 16;
 const COOKIE_MAX_AGE_SECONDS = 30 * 24 * 60 * 60;
-const MAX_ISSUED = 50_000;
+const MAX_RECENT_CHARACTERS = 8_000_000;
 /** Limits the signatures that one request makes the API verify, and the cookies that one response deletes. */
 const MAX_FURTHER_COOKIES = 8;
 const BEARER = /^Bearer +(\S+)$/i;
@@ -26,8 +32,11 @@ const BEARER = /^Bearer +(\S+)$/i;
 /** Sessions are signed and not stored, so every instance with the same secret accepts them. */
 @Injectable()
 export class SessionService {
-  /** The ids of the sessions that went out with recent pages. Verifying a signature is a tenth of the cost of a place. */
-  readonly #issued = new Map<string, string>();
+  /** By the header `Cookie`. A visitor sends the same one a dozen times, and reading it is a tenth of the cost of a place. */
+  readonly #recent = new LRUCache<string, OwnCookie>({
+    maxSize: MAX_RECENT_CHARACTERS,
+    sizeCalculation: (_cookie, header) => header.length,
+  });
 
   constructor(
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'REQUIRE_SESSION'> & TokenSecrets,
@@ -49,7 +58,6 @@ export class SessionService {
     if (known !== null && isFirstVisit(copies, now)) return { id: known, cookies: [] };
     const id = known ?? newSessionId();
     const session = signSession(id, this.configuration.TOKEN_SECRET);
-    this.#remember(session, id);
     const own = setCookie(name, session, headers);
     const others = copiesToDelete(copies, MAX_FURTHER_COOKIES).map(([copy]) => setCookie(copy, '', headers));
     if (known === null) others.push(setCookie(copyName(name, id, now), session, headers));
@@ -105,22 +113,22 @@ export class SessionService {
   }
 
   /** Tries the cookies of other ports too, because a demo can get another port at its next start. */
-  #ownCookie(headers: IncomingHttpHeaders): { readonly name: string; readonly id: string } | undefined {
+  #ownCookie(headers: IncomingHttpHeaders): OwnCookie | undefined {
+    const { cookie: header = '' } = headers;
+    const recent = this.#recent.get(header);
+    if (recent !== undefined) return recent;
     const cookies = allCookies(headers);
     for (const [name, latest = ''] of sessionCookies(headers, cookies)) {
       const id = this.#verify(firstSession(latest, copiesOf(name, cookies)));
-      if (id !== null) return { name, id };
+      if (id === null) continue;
+      this.#recent.set(header, { name, id });
+      return { name, id };
     }
     return undefined;
   }
 
   #verify(session: string): string | null {
-    return this.#issued.get(session) ?? verifySession(session, acceptedSecrets(this.configuration));
-  }
-
-  #remember(session: string, id: string): void {
-    if (this.#issued.size >= MAX_ISSUED) this.#issued.clear();
-    this.#issued.set(session, id);
+    return verifySession(session, acceptedSecrets(this.configuration));
   }
 }
 
