@@ -193,9 +193,9 @@ function offerOf(
 /** Those who hear of a draw late enter together with those who were admitted after them, so they get half the pace. */
 function afterDraws(pace: LimitedPace, demands: readonly Demand[], now: number): LimitedPace {
   const drawn = sumOf(demands, ({ queue }) => (queue.isDrawKnown(now) ? 0 : queue.waiting));
-  if (drawn === 0) return pace;
+  if (drawn === 0 || pace.limit === 'first-orders') return pace;
   const perSecond = pace.perSecond * (1 - drawn / sumOf(demands, ({ queue }) => queue.waiting) / 2);
-  return { perSecond, limit: pace.limit === 'first-orders' ? pace.limit : 'arrivals' };
+  return { perSecond, limit: 'arrivals' };
 }
 
 function recordOf({ queue, seats, phase, calls, buyers }: Demand, offer: Offer, count: number, now: number): Admitted {
