@@ -95,7 +95,7 @@ export const configurationSchema = z
       .integer({ min: 0, max: 100 })
       .default(20)
       .describe(
-        'How long orders wait to be published together, if at least three are expected in that time, and six times as long in a crowd. This saves CPU time in all processes.',
+        'How long orders wait to be published together, if at least three are expected in that time, and six times as long in a crowd without a queue. This saves CPU time in all processes.',
       ),
     PARTITION_KEY: field
       .choice(partitionKeyTypes)

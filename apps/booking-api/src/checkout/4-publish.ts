@@ -26,7 +26,8 @@ export class PublishStep {
       sessionId: command.isSessionDerived ? undefined : command.sessionId,
       hasEmail: command.email || command.hasEmail ? true : undefined,
     });
-    const outcome = await command.timer.measure('publish', this.publisher.publish(events));
+    // The orders of a queue have waited for each other to use their places.
+    const outcome = await command.timer.measure('publish', this.publisher.publish(events, { lingers: !needsPlace }));
     if (outcome.type === 'written') return outcome.records;
     // A used place is only valid for this order, so the order keeps its seats until a retry succeeds.
     throw new StepFailure({ type: needsPlace ? 'unknown' : outcome.type }, payment.reference);

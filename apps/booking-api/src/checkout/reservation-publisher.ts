@@ -23,6 +23,11 @@ export type PublishOutcome =
   /** Some records may be in the log. */
   | { readonly type: 'unknown'; readonly code: string };
 
+export interface PublishOptions {
+  /** False for orders that are a group already. */
+  readonly lingers?: boolean;
+}
+
 export interface ReservationProducer {
   send(record: ProducerRecord<typeof reservationEvents>): Promise<WrittenRecord>;
 }
@@ -42,7 +47,8 @@ export class ReservationPublisher {
   }
 
   /** Never rejects, and resolves within the linger and the producer's delivery timeout. */
-  publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {
+  publish(events: readonly ReservationEvent[], { lingers = true }: PublishOptions = {}): Promise<PublishOutcome> {
+    if (!lingers) return this.#publish(events);
     return this.#groups.join(performance.now(), () => this.#publish(events), this.load.isUnderPressure);
   }
 

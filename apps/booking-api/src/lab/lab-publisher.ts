@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { ReservationEvent } from '@seatlog/booking';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
-import { type PublishOutcome, ReservationPublisher } from '../checkout/reservation-publisher.ts';
+import { type PublishOptions, type PublishOutcome, ReservationPublisher } from '../checkout/reservation-publisher.ts';
 import type { Configuration } from '../configuration.ts';
 import { Gates } from '../overload/gates.ts';
 import type { PublisherOverride } from '../reservations/publisher-override.ts';
@@ -26,9 +26,11 @@ export class LabPublisher implements PublisherOverride {
     this.#log = new ReservationPublisher(settings, configuration, logger, gates);
   }
 
-  publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {
+  publish(events: readonly ReservationEvent[], options?: PublishOptions): Promise<PublishOutcome> {
     if (this.configuration.BOOKING_MODE !== 'async') return this.direct.publish(events);
-    return events[0]?.eventId === this.eventWithoutLog ? this.#insertThenCopy(events) : this.#log.publish(events);
+    return events[0]?.eventId === this.eventWithoutLog
+      ? this.#insertThenCopy(events)
+      : this.#log.publish(events, options);
   }
 
   /**

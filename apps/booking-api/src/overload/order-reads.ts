@@ -3,7 +3,7 @@ import { SharedBatches } from '@seatlog/booking-database';
 import type { ProcessLoad } from '../checkout/ports.ts';
 
 const ORDERS_PER_READ = 200;
-const LINGER_MS = 100;
+const LINGER_MS = 50;
 /** Further reads of single orders would only wait for a connection to the database. */
 const MAX_SINGLE_READS = 8;
 

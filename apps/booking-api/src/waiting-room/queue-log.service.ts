@@ -13,7 +13,7 @@ const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
 /** All processes write the records of a large crowd together, at this interval. Its orders reach all later steps in batches too. */
-const LARGE_LINGER_MS = 250;
+const LARGE_LINGER_MS = 100;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
 const RETRY_DELAY_MS = 1000;
@@ -46,7 +46,6 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
     this.#rooms = this.isEnabled ? null : new Rooms();
     this.#producer = client.producer({
       acks: 'all',
-      lingerMs: LINGER_MS,
       deliveryTimeoutMs: APPEND_TIMEOUT_MS,
       maxBlockMs: APPEND_TIMEOUT_MS,
       requestTimeoutMs: APPEND_TIMEOUT_MS / 2,
@@ -117,10 +116,9 @@ export class QueueLogService implements OnApplicationBootstrap, OnModuleDestroy 
 
   async #append(value: QueueRecord): Promise<void> {
     const queue = this.#rooms?.queues.get(value.eventId);
-    if (queue !== undefined && this.rooms.shopCapacity.hasLargeCrowd && !queue.awaitsFirstRound) {
-      const pauseMs = LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS);
-      await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
-    }
+    const isLarge = queue !== undefined && this.rooms.shopCapacity.hasLargeCrowd && !queue.awaitsFirstRound;
+    const pauseMs = isLarge ? LARGE_LINGER_MS - (Date.now() % LARGE_LINGER_MS) : LINGER_MS;
+    await (this.#lingering ??= sleep(pauseMs).then(() => void (this.#lingering = null)));
     const { offset } = await this.#producer.send({ ...PARTITION, topic: waitingRoom, key: value.eventId, value });
     while (this.#nextOffset <= offset) await this.#nextBatch.promise;
   }
