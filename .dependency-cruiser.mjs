@@ -236,12 +236,13 @@ export default {
     {
       name: 'pages-import-types',
       comment:
-        'Browsers load everything that the pages import. Import only the types of the contracts, because the schemas are for servers. Only the seating plans and the test for noise run in both.',
+        'Browsers load everything that the pages import. Import only the types of the contracts, because the schemas are for servers. Only the seating plans, the progress in a queue and the test for noise run in both.',
       severity: 'error',
       from: { path: '^(apps\\/web|libs\\/ticketing\\/seating-plans)\\/src\\/', pathNot: isTest },
       to: {
         path: '^libs\\/',
-        pathNot: '^libs\\/(ticketing\\/seating-plans\\/|platform\\/view-contracts\\/src\\/noise)',
+        pathNot:
+          '^libs\\/(ticketing\\/(seating-plans\\/|contracts\\/src\\/queue-progress)|platform\\/view-contracts\\/src\\/noise)',
         dependencyTypesNot: ['type-only'],
       },
     },

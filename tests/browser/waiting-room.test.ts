@@ -2,7 +2,7 @@
 import type { QueueStatus } from '@seatlog/contracts';
 import { systemClock, systemTimers } from '@seatlog/runtime';
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BookingApi, createSession } from '@seatlog/shop-client';
 import { Generator } from '@seatlog/load-tests/testing';
 import { createVenue } from '@seatlog/load-tests';
@@ -32,6 +32,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   const stall = { ...box, eventId: 'stall' };
   const moved = { ...box, eventId: 'moved' };
   const others = ['tabs', 'renamed', 'changed'].map((eventId) => ({ ...box, eventId }));
+  const arena = createVenue('arena', 2000).event;
   let stack: SaleStack;
   let api: BookingApi;
   useBrowser();
@@ -40,7 +41,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     stack = await SaleStack.start({
       seatMap: true,
       durable: false,
-      events: [box, loge, stall, moved, ...others, club.event],
+      events: [box, loge, stall, moved, ...others, arena, club.event],
       appEnvironment,
     });
     api = new BookingApi(stack.endpoints.bookingApiUrl, 1);
@@ -92,6 +93,24 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     await phone.getByRole('heading', { name: 'Sold out' }).waitFor();
     await page.goto(url);
     await page.getByRole('heading', { name: "You've placed your order" }).waitFor();
+  });
+
+  it('Q10: lets a request wait for the turn at the front of a long queue, instead of polling', async () => {
+    const { bookingApiUrl, operatorSecret } = stack.endpoints;
+    const crowd = new BookingApi(bookingApiUrl, 100);
+    onTestFinished(() => crowd.destroy());
+    const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
+    await fetch(`${bookingApiUrl}/events/arena/admission`, { method: 'POST', headers, body: '{"pace":20}' });
+    await openQueue('arena');
+    const page = await openPage('about:blank');
+    const sessions = await Promise.all(Array.from({ length: 300 }, () => createSession(crowd)));
+    const all = (method: 'PUT' | 'DELETE') => Promise.all(sessions.map((one) => crowd.place(method, one, 'arena')));
+    await all('PUT');
+    const waiting = page.waitForRequest((request) => request.headers()['prefer'] === 'wait=8');
+    await page.goto(`${bookingApiUrl}/hall/arena`);
+    await waiting;
+    await all('DELETE');
+    await page.getByText('Please choose your seats by').waitFor();
   });
 
   it('T8: keeps a basket after its last tab has closed, and shows it again even if the turn has ended', async () => {

@@ -1,11 +1,12 @@
-import { Controller, Delete, Get, HttpCode, Param, Post, Put, Res } from '@nestjs/common';
-import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { Controller, Delete, Get, HttpCode, Param, Post, Put, Req, Res } from '@nestjs/common';
+import { ApiHeader, ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { eventIdSchema } from '@seatlog/booking';
 import { type Place, placeSchema, type QueueStatus, queueStatusSchema } from '@seatlog/contracts';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
+import { TurnWaits } from './turn-waits.ts';
 import { WaitingRoomService } from './waiting-room.service.ts';
 import { InLane } from '../http/lanes.ts';
 
@@ -14,7 +15,10 @@ const placeResponse = { status: 200, description: 'Place', standardSchema: place
 @ApiTags('waiting room')
 @Controller('waiting-room/:id')
 export class WaitingRoomController {
-  constructor(private readonly waitingRoom: WaitingRoomService) {}
+  constructor(
+    private readonly waitingRoom: WaitingRoomService,
+    private readonly turns: TurnWaits,
+  ) {}
 
   @Get()
   @InLane('express')
@@ -41,15 +45,24 @@ export class WaitingRoomController {
       'A session has one place per event. Seats can be bought in the states `not-needed` and `admitted`. ' +
       'While you wait, repeat the request after `poll.checkInMs`, or others may be admitted before you.',
   })
+  @ApiHeader({
+    name: 'Prefer',
+    required: false,
+    description: 'With `wait=8`, a buyer in a moving queue gets the response at the turn, or after about 8 s at most.',
+  })
   @ApiResponse(placeResponse)
   @ApiBuyerSession()
   @ApiProblems('NOT_FOUND', 'SEAT_MAP_WARMING', 'WAITING_ROOM_UNAVAILABLE', 'OVERLOADED')
-  join(
+  async join(
     @BuyerSession() sessionId: string,
     @ClientAddress() address: string,
     @Param('id', { schema: eventIdSchema }) eventId: string,
+    @Req() request: FastifyRequest,
   ): Promise<Place> {
-    return this.waitingRoom.join({ eventId, sessionId, address, renews: false });
+    const command = { eventId, sessionId, address, renews: false };
+    // This comes before the wait, because it shows that the buyer is present.
+    const place = await this.waitingRoom.join(command);
+    return (await this.turns.wait(command, request)) ? this.waitingRoom.join(command) : place;
   }
 
   @Post('place/renewal')

@@ -13,6 +13,7 @@ import { QueueLogService } from './queue-log.service.ts';
 import { QueueMetrics } from './queue-metrics.ts';
 import { QueueRetentionService } from './queue-retention.service.ts';
 import { SeatCounter } from './seat-counter.ts';
+import { TurnWaits } from './turn-waits.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WaitingRoomController } from './waiting-room.controller.ts';
 import { WaitingRoomService } from './waiting-room.service.ts';
@@ -30,6 +31,7 @@ import { WorkerSpeeds } from './worker-speeds.ts';
     QueueMetrics,
     QueueRetentionService,
     SeatCounter,
+    TurnWaits,
     VisitorCounter,
     WaitingRoomService,
     WorkerSpeeds,

@@ -18,6 +18,7 @@ import {
   sessionHeader,
 } from '../testing/api-fixture.ts';
 import { SeatCounter } from './seat-counter.ts';
+import { TurnWaits } from './turn-waits.ts';
 import { VisitorCounter } from './visitor-counter.ts';
 import { WorkerSpeeds } from './worker-speeds.ts';
 
@@ -409,4 +410,32 @@ it('refuses to serve a queue with a record of a newer release, instead of skippi
   await expect
     .poll(async () => (await get(api.app, `/waiting-room/${EVENT}`)).body['code'])
     .toBe('WAITING_ROOM_UNAVAILABLE');
+});
+
+it('Q10: holds back a request that prefers to wait until the turn, unless its buyer has left', {
+  tags: 'long',
+}, async () => {
+  const api = await startApi({ configuration: { WAITING_ROOM_MAX_SHOPPERS: 2 } });
+  await openQueue(api);
+  for (const buyer of ['ann', 'bob']) await turnOf(api, buyer);
+  const url = `/waiting-room/${EVENT}/place`;
+  const wait = (buyer: string, prefer: string) =>
+    api.app.inject({ method: 'PUT', url, headers: { ...sessionHeader(buyer), prefer } });
+  for (const prefer of ['wait=1', 'wait=0', 'wait=soon', 'return=minimal'])
+    expect((await wait('cy', prefer)).json()).toMatchObject({ state: 'waiting', number: 5 });
+  await join(api, 'dan');
+
+  const waits = vi.spyOn(api.app.get(TurnWaits), 'wait');
+  const closed = new AbortController();
+  await api.app.listen(0, '127.0.0.1');
+  const request = { method: 'PUT', headers: { ...sessionHeader('dan'), prefer: 'wait=8' }, signal: closed.signal };
+  fetch((await api.app.getUrl()) + url, request).catch(() => {});
+  await expect.poll(() => waits).toHaveBeenCalledOnce();
+  const held = wait('cy', 'return=minimal, wait=3600');
+  await expect.poll(() => waits).toHaveBeenCalledTimes(2);
+  closed.abort();
+  for (const buyer of ['ann', 'bob']) await send(api, buyer, 'DELETE');
+  // A busy machine can exceed the limit of one request.
+  for (let response = await held; response.json().state !== 'admitted';) response = await wait('cy', 'wait=8');
+  expect(await Promise.all(waits.mock.results.slice(0, 2).map(({ value }) => value))).toEqual([false, true]);
 });

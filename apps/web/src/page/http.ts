@@ -63,6 +63,11 @@ export function isRefusal({ status }: Failure): boolean {
   return status >= 400 && status < 500 && status !== 429;
 }
 
+/** The status 400 means that the address has no valid id. */
+export function isUnknownId({ status, problem }: Failure): boolean {
+  return problem !== null && (status === 400 || status === 404);
+}
+
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Waits at least as long as the server has asked. The random rest keeps a crowd from returning all at once. */

@@ -173,9 +173,14 @@ export class BookingApi {
   }
 
   /** Takes or reads the place of the session in the waiting room, or gives it up. */
-  place(method: 'PUT' | 'DELETE', session: string, eventId: string): Promise<ApiResponse | NoResponse> {
+  place(
+    method: 'PUT' | 'DELETE',
+    session: string,
+    eventId: string,
+    further: Readonly<Record<string, string>> = {},
+  ): Promise<ApiResponse | NoResponse> {
     const { 'content-type': _, ...headers } = this.#headersOf(session);
-    return this.send({ method, path: `/waiting-room/${eventId}/place`, headers });
+    return this.send({ method, path: `/waiting-room/${eventId}/place`, headers: { ...headers, ...further } });
   }
 
   queueStatus(eventId: string): Promise<ApiResponse | NoResponse> {

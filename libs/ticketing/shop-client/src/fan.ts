@@ -12,13 +12,14 @@ import {
   type ShopSettings,
   shopSettingsSchema,
 } from '@seatlog/contracts';
+import { mayShop } from '@seatlog/contracts/queue-progress';
 import type { BookingApi } from './booking-api.ts';
 import { Browser, type BrowserOptions, type FanStep, type ResponseListener, RETRY_FACTOR } from './browser.ts';
 import { Buyer, type Order } from './buyer.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
 import type { Destination } from './own-connections.ts';
 import type { SeatMap } from './seat-map.ts';
-import { failed, mayShop, Visit, type VisitEnd, type VisitOptions } from './visit.ts';
+import { failed, Visit, type VisitEnd, type VisitOptions } from './visit.ts';
 import { waitForTurn } from './wait-for-turn.ts';
 
 const FRONT_PAGE = '/';
@@ -193,7 +194,10 @@ export class Fan extends Visit {
     this.hasQueued ||= first.state !== 'not-needed';
     const placedAt = performance.now();
     const jitter = (): number => POLL_JITTER * random.fraction();
-    const place = await waitForTurn({ api: this.#api, eventId, session: '', pause, jitter }, first);
+    const place = await waitForTurn(
+      { api: this.#api, eventId, session: '', pause, jitter, hasOwnConnection: true },
+      first,
+    );
     if (place === null) return failed('the queue stopped moving');
     if (!mayShop(place))
       return place.queue.phase === 'sold-out' ? { type: 'sold-out' } : failed('their turn had ended');

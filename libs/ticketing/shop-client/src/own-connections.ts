@@ -6,6 +6,7 @@
 import { lookup, type LookupAddress } from 'node:dns';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls, createSecureContext } from 'node:tls';
+import { TURN_WAIT_MS } from '@seatlog/contracts/queue-progress';
 import {
   type ApiRequest,
   type ApiResponse,
@@ -92,7 +93,8 @@ export class OwnConnections implements Transport {
     const found = this.#connections[index];
     const connection = found?.state === 'idle' ? found : new Connection(this.#destination);
     this.#connections[index < 0 ? this.#connections.length : index] = connection;
-    return connection.send(request, sentAt, this.#patienceMs);
+    // A buyer who asks the shop to wait has that much more patience.
+    return connection.send(request, sentAt, this.#patienceMs + (request.headers?.['prefer'] ? TURN_WAIT_MS : 0));
   }
 
   destroy(): Promise<void> {

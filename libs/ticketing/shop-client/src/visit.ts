@@ -5,6 +5,7 @@
  */
 import type { Random } from '@seatlog/runtime';
 import type { Basket, Place } from '@seatlog/contracts';
+import { mayShop } from '@seatlog/contracts/queue-progress';
 import type { Card } from './booking-api.ts';
 import type { Buyer, Order, PurchaseResult } from './buyer.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
@@ -76,8 +77,6 @@ export const GAVE_UP = {
   cards: 'every card that they tried was declined',
   again: 'the shop kept sending them back to the queue or to their basket',
 } as const;
-
-export const mayShop = ({ state }: Place): boolean => state === 'admitted' || state === 'not-needed';
 
 export const failed = (reason: unknown): VisitEnd => ({ type: 'failed', reason: String(reason) });
 const reasonOf = (response: ApiResponse | NoResponse): unknown =>

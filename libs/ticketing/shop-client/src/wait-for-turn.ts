@@ -1,5 +1,13 @@
 /** A client of the waiting room that sends the same requests as the waiting page. */
 import type { Place, QueueStatus } from '@seatlog/contracts';
+import {
+  expectsTurn,
+  hasChanged,
+  needsCheckIn,
+  pollDelayMs,
+  WAIT_FOR_TURN,
+  withStatus,
+} from '@seatlog/contracts/queue-progress';
 import type { BookingApi } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
 
@@ -13,6 +21,8 @@ export interface QueueVisit {
   readonly pause: (ms: number) => Promise<boolean>;
   /** Returns the share by which the next poll comes early. */
   readonly jitter?: () => number;
+  /** A request that waits for the turn would block a connection that other buyers share. */
+  readonly hasOwnConnection?: boolean;
   readonly onPlace?: (place: Place) => void;
 }
 
@@ -31,8 +41,12 @@ export async function retryTransient(
 }
 
 /** Returns null after an error, or if the buyer gives up. */
-export async function takePlace({ api, eventId, session, pause, onPlace }: QueueVisit): Promise<Place | null> {
-  const { status, body } = await retryTransient(() => api.place('PUT', session, eventId), pause);
+export async function takePlace(
+  visit: QueueVisit,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Place | null> {
+  const { api, eventId, session, pause, onPlace } = visit;
+  const { status, body } = await retryTransient(() => api.place('PUT', session, eventId, headers), pause);
   if (status !== 200) return null;
   onPlace?.(body as Place);
   return body as Place;
@@ -42,30 +56,23 @@ export async function takePlace({ api, eventId, session, pause, onPlace }: Queue
 export async function waitForTurn(visit: QueueVisit, first: Place | null): Promise<Place | null> {
   let place = first;
   let sinceCheckInMs = 0;
-  const checkIn = (): Promise<Place | null> => {
-    sinceCheckInMs = 0;
-    return takePlace(visit);
-  };
   while (place !== null && ['in-draw', 'after-draw', 'waiting'].includes(place.state)) {
-    const { number, queue } = place;
-    if (queue.phase === 'sold-out') break;
-    const ahead: number = number === null ? queue.places : (place.ahead ?? number - queue.admitted - 1);
-    const { minMs, maxMs, msPerPlace } = queue.poll;
-    const delayMs = Math.min(maxMs, Math.max(minMs, ahead * msPerPlace)) * (1 - (visit.jitter?.() ?? 0));
+    if (place.queue.phase === 'sold-out') break;
+    const delayMs = pollDelayMs(place) * (1 - (visit.jitter?.() ?? 0));
     if (!(await visit.pause(delayMs))) return null;
     sinceCheckInMs += delayMs;
-    if (number !== null && sinceCheckInMs >= queue.poll.checkInMs) {
-      place = await checkIn();
-      continue;
+    const waitsForTurn = visit.hasOwnConnection === true && expectsTurn(place);
+    if (!waitsForTurn && !needsCheckIn(place, sinceCheckInMs)) {
+      const response = await visit.api.queueStatus(visit.eventId);
+      if (response.status === null || response.status === 503) continue;
+      if (response.status !== 200) return null;
+      if (!hasChanged(place, response.body as QueueStatus)) {
+        place = withStatus(place, response.body as QueueStatus);
+        continue;
+      }
     }
-    const response = await visit.api.queueStatus(visit.eventId);
-    if (response.status === null || response.status === 503) continue;
-    if (response.status !== 200) return null;
-    const status = response.body as QueueStatus;
-    const isDue = number === null ? status.phase !== 'before-draw' : number <= status.admitted;
-    if (isDue || status.queueId !== queue.queueId) place = await checkIn();
-    else if (place.ahead === undefined) place = { ...place, queue: status };
-    else place = { ...place, queue: status, ahead: ahead - (status.turns - queue.turns) };
+    place = await takePlace(visit, waitsForTurn ? WAIT_FOR_TURN : {});
+    sinceCheckInMs = 0;
   }
   return place;
 }

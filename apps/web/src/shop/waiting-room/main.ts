@@ -11,7 +11,7 @@ import { offerHallPicture } from './hall-picture.ts';
 import { openShop } from './hand-over.ts';
 import { showCountdown, showPlace } from './place-view.ts';
 import { PlaceWatcher } from './place-watcher.ts';
-import { mayShop } from './progress.ts';
+import { mayShop } from '@seatlog/contracts/queue-progress';
 
 const HALL = /^\/hall\/([^/]+)(\/queue)?\/?$/;
 const COUNTDOWN_MS = 250;

@@ -5,7 +5,7 @@ import { formatNumber, formatStart } from '../../page/formats.ts';
 import { secondsUntil } from '../basket/countdown.ts';
 import { element, setTexts, setVisible } from './elements.ts';
 import type { PlaceWatcher } from './place-watcher.ts';
-import { peopleAhead } from './progress.ts';
+import { peopleAhead } from '@seatlog/contracts/queue-progress';
 import type { Prospect } from './prospect.ts';
 import { waitingTexts as texts } from './waiting-texts.ts';
 

@@ -1,12 +1,20 @@
 /**
  * Follows the visitor's place. It polls the status that all buyers share, and requests the place only if that has
- * changed, or to show that the visitor is still there. It goes on in a hidden tab, whose visitor is still waiting.
+ * changed, to show that the visitor is still there, or to wait for a turn that is near. It goes on in a hidden tab, whose
+ * visitor is still waiting.
  */
 import type { Place, QueueStatus } from '@seatlog/contracts';
-import { type Failure, pauseAfter, type Reply, sendRequest } from '../../page/http.ts';
+import {
+  expectsTurn,
+  hasChanged,
+  needsCheckIn,
+  pollDelayMs,
+  WAIT_FOR_TURN,
+  withStatus,
+} from '@seatlog/contracts/queue-progress';
+import { type Failure, isUnknownId, pauseAfter, type Reply, sendRequest } from '../../page/http.ts';
 import { onWake } from '../../page/wake.ts';
 import { ServerClock } from '../../stream/server-clock.ts';
-import { hasChanged, isUnknownEvent, needsCheckIn, pollDelayMs, withStatus } from './progress.ts';
 import { type Prospect, prospectOf } from './prospect.ts';
 
 /** Spreads the requests of buyers who arrived together. */
@@ -70,7 +78,7 @@ export class PlaceWatcher {
       this.hasStartMoved ||= this.place !== null && this.place.queue.saleStartsAt !== reply.value.queue.saleStartsAt;
       this.place = reply.value;
       this.prospect = prospectOf(reply.value, this.prospect);
-    } else if (reply.status === 401 || isUnknownEvent(reply)) this.isWatching = false;
+    } else if (reply.status === 401 || isUnknownId(reply)) this.isWatching = false;
   }
 
   #untilNextPoll(): Promise<void> {
@@ -86,26 +94,27 @@ export class PlaceWatcher {
 
   async #request(): Promise<Reply<Place>> {
     const { place } = this;
+    const waitsForTurn = place !== null && this.failure === null && expectsTurn(place);
     // The device's clock may have been set back.
-    if (place !== null && !needsCheckIn(place, Math.abs(Date.now() - this.#checkedInAt))) {
+    if (place !== null && !waitsForTurn && !needsCheckIn(place, Math.abs(Date.now() - this.#checkedInAt))) {
       const reply = await sendRequest<QueueStatus>(this.#url);
       if (!reply.ok) return reply;
       // A cache can return a status that is older than the place.
       const queue = reply.value.now > place.queue.now ? reply.value : place.queue;
       if (!hasChanged(place, queue)) return { ...reply, value: withStatus(place, queue) };
     }
-    const reply = await this.#requestPlace();
+    const reply = await this.#requestPlace(waitsForTurn ? WAIT_FOR_TURN : {});
     if (reply.ok || reply.status !== 401) return reply;
     // The cookie may only have been deleted. If a new one does not arrive either, the browser blocks cookies.
     const session = await sendRequest('/session', { method: 'POST' });
     return session.ok ? this.#requestPlace() : session;
   }
 
-  async #requestPlace(): Promise<Reply<Place>> {
+  async #requestPlace(headers = {}): Promise<Reply<Place>> {
     const isRenewal = this.#isRenewing;
     const reply = await (isRenewal
       ? sendRequest<Place>(`${this.#url}/place/renewal`, { method: 'POST' })
-      : sendRequest<Place>(`${this.#url}/place`, { method: 'PUT' }));
+      : sendRequest<Place>(`${this.#url}/place`, { method: 'PUT', headers }));
     if (reply.ok) this.#checkedInAt = Date.now();
     if (reply.ok && isRenewal) this.#isRenewing = false;
     return reply;

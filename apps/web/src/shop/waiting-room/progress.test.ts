@@ -1,6 +1,13 @@
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
-import { hasChanged, needsCheckIn, peopleAhead, pollDelayMs, withStatus } from './progress.ts';
+import {
+  expectsTurn,
+  hasChanged,
+  needsCheckIn,
+  peopleAhead,
+  pollDelayMs,
+  withStatus,
+} from '@seatlog/contracts/queue-progress';
 import { type Prospect, prospectOf } from './prospect.ts';
 import { waitingTexts } from './waiting-texts.ts';
 
@@ -82,4 +89,13 @@ it('requests the place only after the draw, at its turn, and when the queue has 
   expect(hasChanged(place(101), queue)).toBe(false);
   expect(hasChanged(place(100), queue)).toBe(true);
   expect(hasChanged(place(101), { ...queue, queueId: null })).toBe(true);
+});
+
+it('Q10: waits for the turn only in a long queue that moves, if the turn is near and a seat is likely', () => {
+  const expects = (ahead: number, change: Partial<QueueStatus> = {}) =>
+    expectsTurn({ ...place(5000, { outlook, ...change }), ahead });
+  expect([0, 179, 180].map((ahead) => expects(ahead))).toEqual([true, true, false]);
+  const changes = [{ places: 299 }, { phase: 'paused' }, { outlook: { ...outlook, likelyTurns: 5 } }] as const;
+  expect(changes.map((change) => expects(5, change))).toEqual([false, false, false]);
+  expect(expectsTurn(place(null, { outlook }))).toBe(false);
 });

@@ -1,6 +1,6 @@
 /** What a waiting buyer can expect (Q8). Pure. */
 import type { Place } from '@seatlog/contracts';
-import { peopleAhead } from './progress.ts';
+import { peopleAhead } from '@seatlog/contracts/queue-progress';
 
 /** The wait is a range around the estimate, because the pace changes. The page learns of its turn only at a poll. */
 const RANGE = { low: 0.5, high: 1.8, pollMs: 5000 };

@@ -1,10 +1,10 @@
 import type { CurrentBasket, Place, SeatingPlan } from '@seatlog/contracts';
+import { mayShop } from '@seatlog/contracts/queue-progress';
 import { useEffect, useState } from 'preact/hooks';
-import { isRefusal, pause, pauseAfter, sendRequest } from '../../page/http.ts';
+import { isRefusal, isUnknownId, pause, pauseAfter, sendRequest } from '../../page/http.ts';
 import { tabStorage } from '../../page/storage.ts';
 import { isKnownBuyer } from '../buyer.ts';
 import { openWaitingPage, takeHandedPlace } from './hand-over.ts';
-import { isUnknownEvent, mayShop } from './progress.ts';
 
 /** A queue can open while the visitor waits for the sale. Checks become more frequent as its start comes closer. */
 const MIN_CHECK_MS = 2000;
@@ -45,7 +45,7 @@ async function followTurn(
       handed === null
         ? await sendRequest<Place>(`/waiting-room/${eventId}/place`, { method: 'PUT' })
         : ({ ok: true, value: handed } as const);
-    if (unmounted.aborted || (!reply.ok && isUnknownEvent(reply))) return;
+    if (unmounted.aborted || (!reply.ok && isUnknownId(reply))) return;
     // The waiting page also explains a blocked cookie.
     if (!reply.ok && reply.status === 401) return openWaitingPage(eventId);
     if (!reply.ok) {

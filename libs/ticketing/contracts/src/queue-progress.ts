@@ -1,6 +1,11 @@
-/** Derives the progress of a buyer from the place and the queue status. Pure. */
-import type { Place, QueueStatus } from '@seatlog/contracts';
-import type { Failure } from '../../page/http.ts';
+/** Derives the progress of a buyer and the next request from the place, for the waiting page and for simulated buyers. Pure. */
+import type { Place, QueueStatus } from './waiting-room.ts';
+
+/** The longest time for which the API holds back a request for a place, until the turn has come. */
+export const TURN_WAIT_MS = 8000;
+export const WAIT_FOR_TURN = { prefer: `wait=${TURN_WAIT_MS / 1000}` };
+/** In a shorter queue, polls cost little, and they show each step forward. */
+const LONG_QUEUE = 300;
 
 export function peopleAhead({ number, ahead, queue }: Place): number {
   return number === null ? queue.places : (ahead ?? Math.max(0, number - queue.admitted - 1));
@@ -15,11 +20,6 @@ export function mayShop({ state }: Place): boolean {
   return state === 'not-needed' || state === 'admitted';
 }
 
-/** The status 400 means that the address has no valid id. */
-export function isUnknownEvent({ status, problem }: Failure): boolean {
-  return problem !== null && (status === 400 || status === 404);
-}
-
 /** Returns whether the next request must be for the place, because the shared status is not enough. */
 export function needsCheckIn(place: Place, sinceCheckInMs: number): boolean {
   const { state, queue } = place;
@@ -31,6 +31,14 @@ export function needsCheckIn(place: Place, sinceCheckInMs: number): boolean {
 export function hasChanged({ state, number, queue }: Place, status: QueueStatus): boolean {
   if (status.queueId !== queue.queueId) return true;
   return number === null ? status.phase !== 'before-draw' : state === 'waiting' && number <= status.admitted;
+}
+
+/** Returns whether the request after the pause should wait for the turn. That replaces the last polls. */
+export function expectsTurn(place: Place): boolean {
+  const { phase, places, outlook } = place.queue;
+  if (place.state !== 'waiting' || phase !== 'admitting' || places < LONG_QUEUE || outlook === undefined) return false;
+  const turns = (outlook.turnsPerSecond * (pollDelayMs(place) + TURN_WAIT_MS)) / 1000;
+  return peopleAhead(place) < Math.min(turns, outlook.likelyTurns);
 }
 
 export function pollDelayMs(place: Place): number {
