@@ -9,7 +9,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { defaultSettings, type GeneratorResult, startGenerator } from '@seatlog/load-tests';
-import { programFile, repositoryRoot, until } from '@seatlog/local-stack';
+import { repositoryRoot, until } from '@seatlog/local-stack';
 import { thousands } from '../runner/report.ts';
 import { takeTurns } from '../runner/rounds.ts';
 import { startSale } from './sale.ts';
@@ -94,7 +94,7 @@ export async function measureCrowds(
   const pairs = await Array.fromAsync(rates, (rate, round) =>
     takeTurns(sellers, round, (seller) => measureTurn(seller, rate, seconds)),
   );
-  await promisify(execFile)(process.execPath, [programFile('seatlog'), 'audit'], {
+  await promisify(execFile)(process.execPath, [await sale.commandFile(), 'audit'], {
     env: { ...env, PAYMENT_SIMULATOR_URL: paymentSimulatorUrl },
   });
   return { shop: pairs.flatMap(([shop]) => shop ?? []), minimal: pairs.flatMap(([, minimal]) => minimal ?? []) };

@@ -42,6 +42,8 @@ export interface Sale extends AsyncDisposable {
   readonly pids: ReadonlyMap<string, number>;
   /** `rows` is a table of the database, with or without a WHERE clause. */
   readonly count: (rows: string) => Promise<number>;
+  /** The file of the command `seatlog` in the shop's checkout, which knows that shop's schema. */
+  commandFile(): Promise<string>;
   restart(processes: readonly string[]): Promise<void>;
   offer(rate: number, seconds: number): Promise<GeneratorResult & { readonly series: readonly TallySecond[] }>;
 }
@@ -90,6 +92,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
     async count(rows) {
       return Number((await query(endpoints.databaseUrl, `SELECT count(*) FROM ${rows}`)).rows[0]?.['count']);
     },
+    commandFile: () => shop.call('commandFile', checkout),
     async restart(processes) {
       for (const [name, pid] of await shop.call('restart', processes)) pids.set(name, pid);
     },
