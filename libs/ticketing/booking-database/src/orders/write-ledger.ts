@@ -9,10 +9,10 @@ import {
   type StoredReservation,
 } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
-import { sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import { ConcurrentChangeError, isUniqueViolation } from '../connection/database-error.ts';
 import type { BookingTransaction } from '../connection/transaction.ts';
-import { insertIntoOutbox, toPaymentMessage } from '../outbox/outbox.ts';
+import { insertIntoOutbox, type NewMessage, toPaymentMessage } from '../outbox/outbox.ts';
 import { OUTBOX_CHANNEL } from '../outbox/outbox-channel.ts';
 import { orderInsertion } from './ledger-rows.ts';
 
@@ -24,16 +24,20 @@ export async function writeLedger(
   keyType: PartitionKeyType,
   traceContextOf: TraceContextOf = () => undefined,
 ): Promise<void> {
-  await insertOrders(transaction, changes.insertedOrders);
+  const { insertedOrders, insertedReservations } = changes;
   await updateOrders(transaction, changes.updatedOrders);
   // Release seats before reserving them, because a seat can have only one live reservation.
   await updateReservations(transaction, changes.updatedReservations);
-  await insertReservations(transaction, changes.insertedReservations);
-  await insertMessages(transaction, changes, keyType, traceContextOf);
-}
-
-async function insertOrders(transaction: BookingTransaction, orders: readonly StoredOrder[]): Promise<void> {
-  if (orders.length > 0) await rethrowUniqueViolation(orderInsertion(orders).execute(transaction));
+  // One statement, because buyers wait for each round trip.
+  const insertions = [
+    ...(insertedReservations.length > 0 ? [reservationInsertion(insertedReservations)] : []),
+    ...(insertedOrders.length > 0 ? [orderInsertion(insertedOrders)] : []),
+  ];
+  const messages = messagesOf(changes, keyType, traceContextOf);
+  await rethrowUniqueViolation(insertIntoOutbox(transaction, messages, insertions));
+  // NOTIFY locks the whole database at commit, so a busy relay gets one only when seats become free. Captures wait for
+  // its next poll, which also makes their batches larger.
+  if (changes.refunds.length > 0) await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
 }
 
 async function updateOrders(transaction: BookingTransaction, orders: readonly StoredOrder[]): Promise<void> {
@@ -73,12 +77,8 @@ async function updateReservations(
  * index rejects the row and the transaction runs again on the current state, which distinguishes a duplicate from a
  * sold seat.
  */
-async function insertReservations(
-  transaction: BookingTransaction,
-  reservations: LedgerChanges['insertedReservations'],
-): Promise<void> {
-  if (reservations.length === 0) return;
-  const insertion = sql`
+function reservationInsertion(reservations: LedgerChanges['insertedReservations']): RawBuilder<unknown> {
+  return sql`
     INSERT INTO reservations (id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
                               occurred_at, source_partition, source_offset, ended_at, admitted_at)
     SELECT id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
@@ -101,16 +101,14 @@ async function insertReservations(
       ${reservations.map((reservation) => reservation.source?.offset ?? null)}::bigint[]
     ) AS new_reservation (id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
                           occurred_at, source_partition, source_offset)`;
-  await rethrowUniqueViolation(insertion.execute(transaction));
 }
 
 /** Written in the same transaction as the decisions that cause them (P3). */
-async function insertMessages(
-  transaction: BookingTransaction,
+function messagesOf(
   { refunds, payments, cancellations }: LedgerChanges,
   keyType: PartitionKeyType,
   traceContextOf: TraceContextOf,
-): Promise<void> {
+): NewMessage[] {
   const messages = [
     ...refunds.map((payload) => ({
       messageId: payload.refundId,
@@ -126,13 +124,7 @@ async function insertMessages(
     })),
     ...payments.map(toPaymentMessage),
   ];
-  await insertIntoOutbox(
-    transaction,
-    messages.map((message) => ({ ...message, traceContext: traceContextOf(message.payload.orderId) })),
-  );
-  // NOTIFY locks the whole database at commit, so a busy relay gets one only when seats become free. Captures wait for
-  // its next poll, which also makes their batches larger.
-  if (refunds.length > 0) await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
+  return messages.map((message) => ({ ...message, traceContext: traceContextOf(message.payload.orderId) }));
 }
 
 /**

@@ -9,7 +9,7 @@
  */
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
-import { sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { ageMs, anyOf, fromNow } from '../connection/expressions.ts';
@@ -41,7 +41,7 @@ export interface OutboxMessage {
   readonly traceContext?: TraceContext | undefined;
 }
 
-type NewMessage = Pick<OutboxMessage, 'messageId' | 'topic' | 'recordKey' | 'traceContext'> & {
+export type NewMessage = Pick<OutboxMessage, 'messageId' | 'topic' | 'recordKey' | 'traceContext'> & {
   readonly payload: { readonly orderId: string };
 };
 
@@ -51,23 +51,24 @@ export function toPaymentMessage(payload: PaymentEvent): NewMessage {
 
 /**
  * The ids increase in the order of the list. A message that is already in the outbox is skipped. If the outbox was empty,
- * the relay may be asleep, so it is notified.
+ * the relay may be asleep, so it is notified. The `writes` that cause the messages become parts of the same statement.
  */
 export async function insertIntoOutbox(
   transaction: BookingTransaction,
   messages: readonly NewMessage[],
+  writes: readonly RawBuilder<unknown>[] = [],
 ): Promise<void> {
-  if (messages.length === 0) return;
+  if (messages.length + writes.length === 0) return;
+  const parts = writes.map((write, index) => sql`${sql.raw(`write_${index}`)} AS (${write}), `);
   await sql`
-    WITH inserted AS (
+    WITH ${sql.join(parts, sql``)} inserted AS (
       INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
       SELECT * FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb)
         AS message ("messageId" uuid, topic text, "recordKey" text, payload jsonb, "traceContext" jsonb)
       ON CONFLICT (message_id) DO NOTHING
     )
-    SELECT pg_notify(${OUTBOX_CHANNEL}, ${FIRST_MESSAGE}) WHERE (SELECT max(id) FROM outbox) IS NULL`.execute(
-    transaction,
-  );
+    SELECT pg_notify(${OUTBOX_CHANNEL}, ${FIRST_MESSAGE})
+    WHERE ${messages.length > 0} AND (SELECT max(id) FROM outbox) IS NULL`.execute(transaction);
 }
 
 export async function isOutboxEmpty(database: BookingDatabase): Promise<boolean> {
