@@ -43,6 +43,13 @@ export class DiscardOnTimeoutPool implements PostgresPool {
   }
 }
 
+/** The start of a transaction also sets its timeout, which saves a round trip. */
+function withOwnTimeout(sql: string): string {
+  const timeoutMs = ownTimeoutMs();
+  if (timeoutMs === undefined || !sql.startsWith('start transaction')) return sql;
+  return `${sql}; set local statement_timeout = ${Math.ceil(timeoutMs)}`;
+}
+
 class DiscardOnTimeoutClient implements PostgresPoolClient {
   readonly #connection: pg.PoolClient;
   readonly #timeoutMs: number;
@@ -62,7 +69,7 @@ class DiscardOnTimeoutClient implements PostgresPoolClient {
     parameters: readonly unknown[] = [],
   ): Promise<PostgresQueryResult<R>> | PostgresCursor<R> {
     return typeof statement === 'string'
-      ? this.#run(statement, parameters)
+      ? this.#run(withOwnTimeout(statement), parameters)
       : (this.#connection as PostgresPoolClient).query(statement);
   }
 

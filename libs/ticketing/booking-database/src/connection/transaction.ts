@@ -1,4 +1,4 @@
-import { type CompiledQuery, type QueryResult, type RawBuilder, sql, type Transaction } from 'kysely';
+import { type CompiledQuery, type QueryResult, type RawBuilder, type Transaction } from 'kysely';
 import type { BookingSchema } from '../schema.ts';
 import type { BookingDatabase } from './database.ts';
 import { isConflict } from './database-error.ts';
@@ -24,15 +24,7 @@ export async function inTransaction<T>(
   if (isTransaction(database)) return work(database);
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await database
-        .transaction()
-        .setIsolationLevel('read committed')
-        .execute(async (transaction) => {
-          const timeoutMs = ownTimeoutMs();
-          if (timeoutMs !== undefined)
-            await sql`SELECT set_config('statement_timeout', ${String(timeoutMs)}, true)`.execute(transaction);
-          return work(transaction);
-        });
+      return await database.transaction().setIsolationLevel('read committed').execute(work);
     } catch (error) {
       if (attempt === MAX_TRANSACTION_ATTEMPTS || !isConflict(error)) throw error;
     }
