@@ -7,7 +7,7 @@ import { factsOf } from '../testing/sale.ts';
 import { collectProvider } from './provider-facts.ts';
 
 it.each<[string, RequestListener]>([
-  ['socket hang up', ({ socket }) => socket.destroy()],
+  ['other side closed', ({ socket }) => socket.destroy()],
   ['Invalid JSON received from the provider', (_, response) => response.end('<html>')],
 ])('names the simulated provider, and not Stripe, if it fails with: %s', async (reason, listener) => {
   const server = createServer(listener);
