@@ -86,6 +86,8 @@ export interface WalkEnd {
 
 const BODY_WINDOW_BYTES = 1024 * 1024;
 const HEADER_WINDOW_BYTES = 64 * 1024;
+/** Covers the usual distance between two index entries, after which most searches end. */
+const FIRST_WINDOW_BYTES = 8 * 1024;
 
 /** Bytes that `walkBatchesCooperatively` walks before it yields. */
 export const SLICE_BYTES = 1024 * 1024;
@@ -195,19 +197,24 @@ class BatchWalk {
   }
 }
 
-/** Buffered part of the file. The buffer grows only for a batch that is larger than itself. */
+/**
+ * Buffered part of the file. The buffer starts small, because a stream of large ones makes V8 run one full collection
+ * after another. It grows with each further read up to `maxBytes`, and beyond that only for a larger batch.
+ */
 class FileWindow {
   bytes: Uint8Array;
   headers: BatchHeaderView;
   readonly #file: FileHandle;
   readonly #end: number;
+  readonly #maxBytes: number;
   #start = 0;
   #length = 0;
 
-  constructor(file: FileHandle, end: number, size: number) {
+  constructor(file: FileHandle, end: number, maxBytes: number) {
     this.#file = file;
     this.#end = end;
-    this.bytes = new Uint8Array(Math.min(size, Math.max(end, RECORD_BATCH_OVERHEAD)));
+    this.#maxBytes = maxBytes;
+    this.bytes = new Uint8Array(Math.min(FIRST_WINDOW_BYTES, Math.max(end, RECORD_BATCH_OVERHEAD)));
     this.headers = new BatchHeaderView(this.bytes);
   }
 
@@ -223,8 +230,10 @@ class FileWindow {
   }
 
   #load(filePosition: number, length: number): void {
-    if (length > this.bytes.length) {
-      this.bytes = new Uint8Array(length);
+    const grown = this.#length === 0 ? 0 : Math.min(8 * this.bytes.length, this.#maxBytes, this.#end - filePosition);
+    const size = Math.max(length, grown);
+    if (size > this.bytes.length) {
+      this.bytes = new Uint8Array(size);
       this.headers = new BatchHeaderView(this.bytes);
     }
     const bytesToRead = Math.min(this.bytes.length, this.#end - filePosition);
