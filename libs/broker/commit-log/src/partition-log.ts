@@ -158,6 +158,8 @@ export interface AbortedTransaction {
 export interface FollowerAppendOptions {
   /** Allows gaps between batches, which compaction on the leader can cause. Default true. */
   readonly allowGaps?: boolean;
+  /** Writes without waiting for the end of the event loop turn. `done` may then be called before the append returns. */
+  readonly isImmediate?: boolean;
 }
 
 export type AppendResult = LogAppendInfo | RejectedAppend;

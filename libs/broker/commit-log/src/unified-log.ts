@@ -144,8 +144,8 @@ export class UnifiedLog implements CleanableLog {
     return this.#appender.appendAsLeader(batches, leaderEpoch, options, done);
   }
 
-  appendAsFollower(batches: Uint8Array, done: AppendCallback, options?: FollowerAppendOptions): AppendResult {
-    return this.#appender.appendAsFollower(batches, options?.allowGaps ?? true, done);
+  appendAsFollower(batches: Uint8Array, done: AppendCallback, options: FollowerAppendOptions = {}): AppendResult {
+    return this.#appender.appendAsFollower(batches, options, done);
   }
 
   writeQueued(): void {

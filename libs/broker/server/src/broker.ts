@@ -172,6 +172,7 @@ class Broker implements RunningBroker {
       producerIds: new ProducerIdManager(quorum, forwarding),
       handlers: handlerTable,
       unsentBytes: () => this.#server.unsentBytes,
+      afterQueuedWrites: (action: () => void) => directory.afterQueuedWrites(action),
       advertisedListeners: () => this.#listeners,
     };
     const groups = new GroupCoordinator(baseServices);

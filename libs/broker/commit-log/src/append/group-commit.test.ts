@@ -136,3 +136,31 @@ describe('other ways to sync', () => {
     expect(done).toEqual([2]);
   });
 });
+
+describe('the end of a turn', () => {
+  it('runs an action that a completed write schedules in the same turn, after the writes of all partitions', () => {
+    const test = openTestDirectory();
+    const logs = [test.log('seats', 0), test.log('seats', 1)];
+    const seen: number[][] = [];
+    const look = (): void => void seen.push(logs.map(({ logEndOffset }) => logEndOffset));
+    for (const log of logs) log.append(testBatch(), 0, () => test.directory.afterQueuedWrites(look));
+    test.turns.end();
+    expect(seen).toEqual([
+      [1, 1],
+      [1, 1],
+    ]);
+  });
+
+  it('is not awaited by an immediate append of a follower, which still waits for its sync', () => {
+    const { test, deliver, inFlight } = scenario(1);
+    const leader = openTestDirectory();
+    for (let batch = 0; batch < 2; batch += 1) leader.append(leader.log(), testBatch());
+    const batch = Buffer.concat(leader.log().read(1, { maxBytes: 1000, upperBound: 2 }).records);
+    const outcomes: unknown[] = [];
+    test.log().appendAsFollower(batch, (error) => outcomes.push(error), { isImmediate: true });
+    deliver('write');
+    expect([inFlight(), outcomes]).toEqual([['sync'], []]);
+    deliver('sync');
+    expect([test.log().logEndOffset, outcomes]).toEqual([2, [null]]);
+  });
+});

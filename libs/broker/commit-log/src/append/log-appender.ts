@@ -14,6 +14,7 @@ import type {
   AppendOptions,
   AppendResult,
   FlushCallback,
+  FollowerAppendOptions,
 } from '../partition-log.ts';
 
 export interface LogAppenderListener {
@@ -106,13 +107,18 @@ export class LogAppender {
     const firstOffset = this.#nextOffset;
     const appendTime = this.#usesLogAppendTime() ? this.#components.environment.clock.now() : null;
     stampBatches(batches, { firstOffset, leaderEpoch, appendTime });
+    this.#scheduleWrite();
     return this.#accept(batches, firstOffset, appendTime ?? -1, done);
   }
 
-  appendAsFollower(batches: Uint8Array, allowGaps: boolean, done: AppendCallback): AppendResult {
+  appendAsFollower(batches: Uint8Array, options: FollowerAppendOptions, done: AppendCallback): AppendResult {
+    const { allowGaps = true, isImmediate = false } = options;
     const rejection = this.#validateAppend(batches, true) ?? this.#checkContinuity(batches, allowGaps);
     if (rejection !== null) return { accepted: false, error: rejection };
-    return this.#accept(batches, batchBaseOffset(batches), -1, done);
+    const result = this.#accept(batches, batchBaseOffset(batches), -1, done);
+    if (isImmediate) this.#writer.write();
+    else this.#scheduleWrite();
+    return result;
   }
 
   writeQueued(): void {
@@ -253,14 +259,16 @@ export class LogAppender {
   }
 
   #accept(batches: Uint8Array, firstOffset: number, logAppendTime: number, done: AppendCallback): AppendResult {
-    const { tail, producers, environment } = this.#components;
+    const { tail, producers } = this.#components;
     const lastOffset = queueBatches(batches, tail, producers, done, this.#writer);
     this.#nextOffset = lastOffset + 1;
-    if (!this.#isWriteScheduled) {
-      this.#isWriteScheduled = true;
-      environment.schedule.atEndOfTurn(this.#writeQueue);
-    }
     return { accepted: true, firstOffset, lastOffset, logAppendTime, isDuplicate: false };
+  }
+
+  #scheduleWrite(): void {
+    if (this.#isWriteScheduled) return;
+    this.#isWriteScheduled = true;
+    this.#components.environment.schedule.atEndOfTurn(this.#writeQueue);
   }
 
   #acceptDuplicate(nextOffset: number, done: AppendCallback): void {

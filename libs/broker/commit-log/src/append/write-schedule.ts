@@ -2,25 +2,25 @@ import type { Turns } from '@seatlog/runtime';
 
 export class WriteSchedule {
   readonly #turns: Turns;
-  #actions = new Set<() => void>();
-  #isScheduled = false;
+  #actions: (() => void)[] = [];
 
   constructor(turns: Turns) {
     this.#turns = turns;
   }
 
-  /** Runs the action at the end of the current event loop turn, and only once if it is scheduled repeatedly. */
+  /**
+   * Runs the action at the end of the current event loop turn. An action that it schedules runs in the same turn, after
+   * all earlier ones, because a further turn would cost a system call.
+   */
   atEndOfTurn(action: () => void): void {
-    this.#actions.add(action);
-    if (this.#isScheduled) return;
-    this.#isScheduled = true;
-    this.#turns.defer(() => this.#run());
+    if (this.#actions.push(action) === 1) this.#turns.defer(this.#run);
   }
 
-  #run(): void {
-    const actions = this.#actions;
-    this.#actions = new Set();
-    this.#isScheduled = false;
-    for (const action of actions) action();
-  }
+  readonly #run = (): void => {
+    try {
+      for (const action of this.#actions) action();
+    } finally {
+      this.#actions = [];
+    }
+  };
 }

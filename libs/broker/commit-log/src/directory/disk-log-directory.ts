@@ -162,6 +162,10 @@ class DiskLogDirectory implements LogDirectory {
     return this.#logs.size;
   }
 
+  afterQueuedWrites(action: () => void): void {
+    this.#environment.schedule.atEndOfTurn(action);
+  }
+
   unloadedPartitions(): readonly PartitionOnDisk[] {
     return [...this.#onDisk.values()];
   }

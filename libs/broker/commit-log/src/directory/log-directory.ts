@@ -68,6 +68,9 @@ export interface LogDirectory {
   /** Renames the directory of a partition that is not in the metadata to `…-stray`. Its data is kept. */
   markStray(topic: string, partition: number): void;
 
+  /** Runs the action at the end of the current event loop turn, after the writes that are queued so far. */
+  afterQueuedWrites(action: () => void): void;
+
   /** Checks with a temporary file whether the disk has space for an append. Reports LOG_OUT_OF_SPACE if not. */
   checkFreeSpace(done: FlushCallback): void;
   /** Unlinks the files of deleted partitions and segments without waiting for `file.delete.delay.ms`. */

@@ -11,10 +11,12 @@
 import type { LoadListener } from '@seatlog/commit-log';
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { CachedPartition, FetchSession, PartitionWatcher } from '@seatlog/replication';
-import type { Cancel, Timers, Turns } from '@seatlog/runtime';
+import type { Cancel } from '@seatlog/runtime';
 import type { ReadablePartition, FetchIsolation } from './readable-partition.ts';
 import { fetchPartition, type PartitionFetchResult, type ReadParams } from './partition-fetch.ts';
-import type { ReplicaService } from './replica-service.ts';
+import type { BrokerServices } from '../requests/services.ts';
+
+type FetchServices = Pick<BrokerServices, 'replicas' | 'timers' | 'afterQueuedWrites'>;
 
 export interface FetchLimits {
   readonly minBytes: number;
@@ -30,9 +32,7 @@ export interface FetchResult {
 }
 
 export class DelayedFetch implements PartitionWatcher, LoadListener {
-  readonly #replicas: ReplicaService;
-  readonly #timers: Timers;
-  readonly #turns: Turns;
+  readonly #services: FetchServices;
   readonly #session: FetchSession;
   readonly #params: ReadParams;
   readonly #limits: FetchLimits;
@@ -45,15 +45,13 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
   #isExpired: boolean;
 
   constructor(
-    { replicas, timers, turns }: { readonly replicas: ReplicaService; readonly timers: Timers; readonly turns: Turns },
+    services: FetchServices,
     session: FetchSession,
     params: ReadParams,
     limits: FetchLimits,
     done: (outcome: FetchResult) => void,
   ) {
-    this.#replicas = replicas;
-    this.#timers = timers;
-    this.#turns = turns;
+    this.#services = services;
     this.#session = session;
     this.#params = params;
     this.#limits = limits;
@@ -75,11 +73,11 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     this.#stopWaiting();
   }
 
-  /** Reads after the current turn, so that one response has the records of all partitions that the turn changes. */
+  /** Reads at the end of the turn, so that one response has the records of all partitions that the turn changes. */
   dataAvailable(): void {
     if (this.#isReadScheduled) return;
     this.#isReadScheduled = true;
-    this.#turns.defer(() => {
+    this.#services.afterQueuedWrites(() => {
       this.#isReadScheduled = false;
       if (this.#isWaiting && this.#mayHaveMinBytes()) this.#readAgain();
     });
@@ -104,7 +102,7 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     for (const partition of this.#session.pending) {
       const remaining = Math.max(0, maxBytes - sizeBytes);
       const fetch = fetchPartition(
-        this.#replicas,
+        this.#services.replicas,
         partition,
         this.#params,
         {
@@ -143,7 +141,7 @@ export class DelayedFetch implements PartitionWatcher, LoadListener {
     if (this.#limits.minBytes > 1) this.#estimates = new Map();
     this.#watch(outcome);
     if (this.#isExpired) return;
-    this.#cancelDeadline = this.#timers.schedule(this.#limits.maxWaitMs, () => {
+    this.#cancelDeadline = this.#services.timers.schedule(this.#limits.maxWaitMs, () => {
       this.#isExpired = true;
       this.#readAgain();
     });

@@ -2,13 +2,16 @@ import { LogError, type PartitionLog } from '@seatlog/commit-log';
 import type { LogWriteResult } from '@seatlog/replication';
 import type { Logger } from '../logger.ts';
 
-/** `done` is called exactly once, possibly synchronously. */
+/**
+ * `done` is called exactly once, possibly synchronously. The records are written immediately, because no further ones
+ * can arrive before the next fetch.
+ */
 export function appendFetchedRecords(
   log: PartitionLog,
   records: Uint8Array,
   done: (outcome: LogWriteResult) => void,
 ): void {
-  const result = log.appendAsFollower(records, (error) => done(toLogOutcome(log, error)));
+  const result = log.appendAsFollower(records, (error) => done(toLogOutcome(log, error)), { isImmediate: true });
   if (!result.accepted) done(toLogOutcome(log, result.error));
 }
 

@@ -45,6 +45,8 @@ export interface BrokerServices {
   readonly handlers: readonly { readonly api: AnyApi }[];
   /** Unsent response bytes of all connections. Limits the size of large responses. */
   unsentBytes(): number;
+  /** See `LogDirectory.afterQueuedWrites`. */
+  afterQueuedWrites(action: () => void): void;
   /** Advertised addresses with resolved ports; empty until the sockets are bound. */
   advertisedListeners(): readonly AdvertisedListener[];
 }
