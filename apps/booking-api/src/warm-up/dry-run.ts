@@ -39,6 +39,7 @@ import { SessionService } from '../session/session.service.ts';
 import { CheckIns } from '../waiting-room/check-ins.ts';
 import { EntranceService } from '../waiting-room/entrance.service.ts';
 import { QueueLogService } from '../waiting-room/queue-log.service.ts';
+import { TurnWaits } from '../waiting-room/turn-waits.ts';
 import { VisitorCounter } from '../waiting-room/visitor-counter.ts';
 import { WorkerSpeeds } from '../waiting-room/worker-speeds.ts';
 import { WaitingRoomController } from '../waiting-room/waiting-room.controller.ts';
@@ -150,6 +151,7 @@ async function startCopy(parts: Parts): Promise<NestFastifyApplication> {
       CheckIns,
       DocumentsService,
       EntranceService,
+      TurnWaits,
       VisitorCounter,
       WorkerSpeeds,
       WaitingRoomService,
