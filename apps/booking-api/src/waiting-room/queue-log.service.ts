@@ -13,7 +13,7 @@ const PARTITION = { topic: waitingRoom.name, partition: 0 };
 /** Limits the brokers' work to 40 batches per second and process, whatever the size of the crowd. */
 const LINGER_MS = 25;
 /** All processes write the records of a large crowd together, at this interval. Its orders reach all later steps in batches too. */
-const LARGE_LINGER_MS = 100;
+const LARGE_LINGER_MS = 200;
 const APPEND_TIMEOUT_MS = 4000;
 const MAX_APPENDS_IN_FLIGHT = 10_000;
 const RETRY_DELAY_MS = 1000;
