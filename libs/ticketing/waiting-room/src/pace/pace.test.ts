@@ -130,23 +130,6 @@ it('L18: gives places first in a rush of arrivals', () => {
   expect(sale.wait('place', 1)).toBeLessThan(2);
 });
 
-it('L18: lets the first buyers in during a rush of arrivals, because the sale waits for their orders', () => {
-  const pace = new Pace();
-  const load = {
-    strength: 1,
-    paceSetting: null,
-    ordersPerSecond: 0,
-    entriesPerSecond: 0,
-    shoppingMs: null,
-    newcomers: 0,
-  };
-  const workers = { workersPerSecond: null, confirmedPerSecond: null, backlog: 0 };
-  pace.adjust({ ...load, ...workers, now: 0, slowPart: null, places: 5000 });
-  expect(pace.current(null, 0)).toEqual({ perSecond: 60, limit: 'first-orders' });
-  pace.adjust({ ...load, ...workers, workersPerSecond: 1000, now: 1000, slowPart: null, places: 10_000 });
-  expect(pace.current(null, 60).limit).toBe('arrivals');
-});
-
 it('L18: makes room for new visitors whom a busy API keeps waiting', { tags: 'long' }, () => {
   const sale = sell({ api: changesAt(40, 100, 85), rush: 2, pace: 95, fans: 20_000, maxSeconds: 200 });
   expect(sale.wait('place', 1)).toBeLessThan(PLACE_REFUSAL_S);
@@ -279,7 +262,7 @@ describe('the reports of the APIs', () => {
 
   it('L18: keep the pace low after an overload, until the operator sets a new one', () => {
     const { rooms } = sell({ fans: 3000, api: () => 20, pace: 60, maxSeconds: 100 });
-    expect(rooms.shopCapacity.pace.lasting(60)).toBeLessThan(0.85 * 60);
+    expect(rooms.shopCapacity.pace.lasting(60)).toBeLessThan(0.75 * 60);
     rooms.apply({ type: 'Controlled', ...fields, eventId: 'date-0', control: { pace: 60 } });
     expect(rooms.shopCapacity.pace.lasting(60)).toBe(60);
   });

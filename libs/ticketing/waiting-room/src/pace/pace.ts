@@ -58,16 +58,13 @@ export class Pace {
   /** The pace of the next round, while so many shop. */
   current(setting: number | null, shoppers: number): LimitedPace {
     const ofApis = this.#ofApis(setting, this.#brake.current);
-    const ofWorkers = this.workers.current(shoppers);
-    // The first buyers are too few to delay the arrivals, and the whole sale waits for their orders.
-    if (ofWorkers.limit === 'first-orders') return lowest(ofApis, ofWorkers);
     // New visitors see nothing until they have a place, so they go first. One arrival is a part of each purchase.
     const arrivals = this.#arrivalsPerSecond + (this.#previous?.newcomers ?? 0);
     // A low setting leaves the APIs time for them anyway.
     const capacity = Math.max(ofApis.perSecond, this.#ofApis(null, this.#brake.current).perSecond);
     const extra = Math.max(0, arrivals - capacity) / ARRIVALS.perPurchase;
     const besideArrivals = capacity - Math.min(extra, ARRIVALS.maxShare * capacity);
-    return lowest(ofApis, { perSecond: besideArrivals, limit: 'arrivals' }, ofWorkers);
+    return lowest(ofApis, { perSecond: besideArrivals, limit: 'arrivals' }, this.workers.current(shoppers));
   }
 
   /** The pace without the limits that pass within seconds. The expected waits are based on it. */
