@@ -11,16 +11,21 @@ import type { Decisions } from '../outcomes/confirmations.ts';
 import type { DecisionSource } from './decision-source.ts';
 import { decisionsOf, readInto, type ReadStatus, type SeenOrder } from './order-status.ts';
 
-/** Each new order adds `perOrder` requests to those of a second. `rough` is for a caller that later reads the database. */
+/**
+ * Each new order adds `perOrder` requests to those of a second, and each decision adds `perDecision`. Without the latter,
+ * a backlog that a service clears at once would seem to drain at `perSecond`. `rough` is for a caller that later reads
+ * the database.
+ */
 const POLLING = {
-  exact: { perSecond: 100, perOrder: 0, minPauseMs: 20, maxPauseMs: 500 },
-  rough: { perSecond: 15, perOrder: 0, minPauseMs: 20, maxPauseMs: 500 },
-  unordered: { perSecond: 150, perOrder: 2, minPauseMs: 50, maxPauseMs: 1000 },
+  exact: { perSecond: 100, perOrder: 0, perDecision: 0, maxInFlight: 64, minPauseMs: 20, maxPauseMs: 500 },
+  rough: { perSecond: 15, perOrder: 0, perDecision: 0, maxInFlight: 64, minPauseMs: 20, maxPauseMs: 500 },
+  unordered: { perSecond: 150, perOrder: 2, perDecision: 1, maxInFlight: 256, minPauseMs: 50, maxPauseMs: 1000 },
 };
 /** The pause of a line is this share of the time since it last moved. */
 const PAUSE_SHARE = 0.1;
 const TURN_MS = 20;
-const MAX_IN_FLIGHT = 64;
+/** Limits the burst after a quiet time. */
+const MAX_SAVED_REQUESTS = 64;
 
 interface Seat {
   readonly seatId: string;
@@ -85,12 +90,13 @@ export class OrderWatcher implements DecisionSource, Disposable {
 
   #turn(): void {
     const now = steadyNow();
-    this.#requestsLeft += (POLLING[this.#mode].perSecond * TURN_MS) / 1000;
+    const { perSecond, maxInFlight } = POLLING[this.#mode];
+    this.#requestsLeft += (perSecond * TURN_MS) / 1000;
     for (const [key, line] of this.#lines) {
-      if (this.#requestsLeft < 1 || this.#inFlight >= MAX_IN_FLIGHT) break;
+      if (this.#requestsLeft < 1 || this.#inFlight >= maxInFlight) break;
       if (line.dueAt <= now) void this.#poll(key, line);
     }
-    this.#requestsLeft = Math.min(this.#requestsLeft, MAX_IN_FLIGHT);
+    this.#requestsLeft = Math.min(this.#requestsLeft, MAX_SAVED_REQUESTS);
   }
 
   async #poll(key: unknown, line: Line): Promise<void> {
@@ -128,5 +134,6 @@ export class OrderWatcher implements DecisionSource, Disposable {
     if (open.size > 0) return;
     order.decidedAt = steadyNow();
     this.#decided += 1;
+    this.#requestsLeft += POLLING[this.#mode].perDecision;
   }
 }
