@@ -50,8 +50,10 @@ async function run(text: string, msOf: (settings: Settings) => number, signal = 
   const level = { ...ticketingLevel(), createSubject: () => ({ prepare }) };
   const holders: (string | undefined)[] = [];
   const onEvent = ({ type }: LabEvent) => type === 'progress' && holders.push(activeRun()?.run);
+  const write = vi.spyOn(folder, 'write');
   const code = await runLab(folder, { signal, onEvent, level });
-  return { code, folder: findRun('sale', root), holders };
+  const reports = write.mock.calls.filter(([file]) => file === 'report.html').length;
+  return { code, folder: findRun('sale', root), holders, reports };
 }
 
 it('a study has one folder and one report, which includes the file that repeats it', async () => {
@@ -68,6 +70,10 @@ it('a study has one folder and one report, which includes the file that repeats 
   expect(studyJunit(folder.read())).toMatch(/<testsuites tests="\d+" failures="0"/);
 });
 
+it.each([STUDY, STUDY.replace(/questions:.*/s, 'repeats: 3')])('a run draws its report once: %#', async (text) => {
+  expect(await run(text, () => 5)).toMatchObject({ code: 0, reports: 1 });
+});
+
 it('a study keeps the machine between its questions, and releases it at its end', async () => {
   const { folder, holders } = await run(STUDY, () => 5);
   expect([holders, activeRun()]).toEqual([[folder.id, folder.id], null]);
@@ -82,8 +88,8 @@ it('a question that misses a limit fails the study, and the next one is still an
 it('an interrupted study does not pass, also not as JUnit', async () => {
   const stop = new AbortController();
   let tests = 0;
-  const { code, folder } = await run(STUDY, () => (++tests === 2 && stop.abort(), 5), stop.signal);
-  expect([code, folder.state()]).toEqual([130, 'interrupted']);
+  const { code, folder, reports } = await run(STUDY, () => (++tests === 2 && stop.abort(), 5), stop.signal);
+  expect([code, folder.state(), reports]).toEqual([130, 'interrupted', 1]);
   expect(studyResultOf(folder.read())).toMatchObject({ exitCode: 130, questions: [{}, { result: null }] });
   expect(studyJunit(folder.read())).toMatch(/name="sale: single" tests="1" failures="1"/);
 });

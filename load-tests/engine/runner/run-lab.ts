@@ -38,7 +38,7 @@ export interface RunOptions {
   readonly level: Level;
   /** The id of the study, if the run is one of its questions. The study then has the lock of the machine. */
   readonly study?: string;
-  /** Called after each round and at the end, with the attempts so far in the folder. */
+  /** Called at the end, with the attempts so far in the folder. An experiment also calls it after each round. */
   readonly writeReports: (folder: RunFolder) => Promise<unknown>;
 }
 
@@ -163,7 +163,8 @@ class Runner {
         throw new CommandError(`${failures} attempts in a row failed: ${attempt.why}`);
       if (failures > 0 || attempt.violations.length > 0) await this.#stopSubject();
       if (this.#remaining()[0]?.round !== planned.round) {
-        await this.#options.writeReports(this.#folder);
+        // The report of a load test has charts for each test, so all rounds together would take quadratic time.
+        if (this.#plan.load === undefined) await this.#options.writeReports(this.#folder);
         this.#emit({ type: 'round-ended', round: planned.round });
       }
     }

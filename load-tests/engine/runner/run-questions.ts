@@ -15,7 +15,9 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
   const onEvent = ({ seq: _seq, at: _at, ...body }: LabEvent): void => {
     if (body.type !== 'planned' && body.type !== 'ended') emit(body);
   };
-  const writeReports = (): Promise<unknown> => options.writeReports(study);
+  // The report is written once, because writing it after each question would draw all earlier questions again.
+  let isReportDue = false;
+  const writeReports = async (): Promise<boolean> => (isReportDue = true);
   emit({ type: 'planned', run, pid: process.pid, rounds, attempts: order.length });
   // After an interruption, the first question ends at once.
   using _machine = await lockMachineFor(study, options.signal, emit).catch((error: unknown) => {
@@ -24,17 +26,16 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
   });
   const codes: number[] = [];
   const errors: unknown[] = [];
+  const onError = (error: unknown): number => (errors.push(error), ExitCode.NO_RESULT);
   const questions = study.questions();
   for (const [index, folder] of questions.entries()) {
     const { name, question } = folder.plan();
     emit({ type: 'progress', message: `question ${index + 1} of ${questions.length}: ${question ?? name}` });
-    const code = await executeRun(folder, { ...options, study: study.id, onEvent, writeReports }).catch(
-      (error: unknown) => (errors.push(error), ExitCode.NO_RESULT),
-    );
-    codes.push(code);
+    codes.push(await executeRun(folder, { ...options, study: study.id, onEvent, writeReports }).catch(onError));
     if (options.signal.aborted && folder !== questions.at(-1)) codes.push(ExitCode.INTERRUPTED);
     if (options.signal.aborted || errors.at(-1) instanceof SetUpError) break;
   }
+  if (isReportDue) codes.push(await options.writeReports(study).then(() => ExitCode.OK, onError));
   const state = codes.includes(ExitCode.INTERRUPTED) ? 'interrupted' : errors.length > 0 ? 'failed' : 'finished';
   emit({ type: 'ended', state, exitCode: worstExitCode(codes) });
   if (errors.length > 0) throw errors[0];
