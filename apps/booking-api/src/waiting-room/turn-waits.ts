@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
-import { TURN_WAIT_MS } from '@seatlog/contracts/queue-progress';
+import { MAX_TURN_WAITS, TURN_WAIT_MS } from '@seatlog/contracts/queue-progress';
 import { HealthRegistry } from '@seatlog/service';
 import type { FastifyRequest } from 'fastify';
 import type { HttpAdapter } from '../http/http-adapter.ts';
@@ -42,8 +42,11 @@ export class TurnWaits {
 
   #mayWait({ eventId, sessionId }: Visitor): boolean {
     const { limit } = this.adapterHost.httpAdapter.connections;
-    if (this.health.isDraining || this.#sleeping >= SHARE_OF_CONNECTIONS * limit) return false;
+    if (this.health.isDraining || this.#sleeping >= Math.min(MAX_TURN_WAITS, SHARE_OF_CONNECTIONS * limit))
+      return false;
     const queue = this.log.roomOf(eventId)?.queue;
-    return queue?.phase === 'admitting' && queue.placeOf(sessionId, Date.now())?.state === 'waiting';
+    if (queue?.phase !== 'admitting') return false;
+    const place = queue.placeOf(sessionId, Date.now());
+    return place?.state === 'waiting' && queue.ahead(place.number ?? Infinity) < MAX_TURN_WAITS;
   }
 }

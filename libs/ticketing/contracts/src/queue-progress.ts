@@ -4,6 +4,11 @@ import type { Place, QueueStatus } from './waiting-room.ts';
 /** The longest time for which the API holds back a request for a place, until the turn has come. */
 export const TURN_WAIT_MS = 8000;
 export const WAIT_FOR_TURN = { prefer: `wait=${TURN_WAIT_MS / 1000}` };
+/**
+ * Only this many requests wait in one API, and only those of this many buyers at the front of a queue. A proxy limits its
+ * requests in flight, and would refuse newcomers and shoppers if the waiting ones took them all.
+ */
+export const MAX_TURN_WAITS = 1000;
 /** In a shorter queue, polls cost little, and they show each step forward. */
 const LONG_QUEUE = 300;
 
@@ -37,7 +42,8 @@ export function hasChanged({ state, number, queue }: Place, status: QueueStatus)
 export function expectsTurn(place: Place): boolean {
   const { phase, places, outlook } = place.queue;
   if (place.state !== 'waiting' || phase !== 'admitting' || places < LONG_QUEUE || outlook === undefined) return false;
-  const turns = (outlook.turnsPerSecond * (pollDelayMs(place) + TURN_WAIT_MS)) / 1000;
+  const turnsIn = (ms: number): number => (outlook.turnsPerSecond * ms) / 1000;
+  const turns = turnsIn(pollDelayMs(place)) + Math.min(turnsIn(TURN_WAIT_MS), MAX_TURN_WAITS);
   return peopleAhead(place) < Math.min(turns, outlook.likelyTurns);
 }
 

@@ -95,6 +95,8 @@ it('Q10: waits for the turn only in a long queue that moves, if the turn is near
   const expects = (ahead: number, change: Partial<QueueStatus> = {}) =>
     expectsTurn({ ...place(5000, { outlook, ...change }), ahead });
   expect([0, 179, 180].map((ahead) => expects(ahead))).toEqual([true, true, false]);
+  const fast = { outlook: { ...outlook, turnsPerSecond: 200 }, poll: { ...queue.poll, maxMs: 1000 } };
+  expect([1199, 1200].map((ahead) => expects(ahead, fast))).toEqual([true, false]);
   const changes = [{ places: 299 }, { phase: 'paused' }, { outlook: { ...outlook, likelyTurns: 5 } }] as const;
   expect(changes.map((change) => expects(5, change))).toEqual([false, false, false]);
   expect(expectsTurn(place(null, { outlook }))).toBe(false);
