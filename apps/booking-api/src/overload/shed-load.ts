@@ -78,7 +78,7 @@ function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
     if (connections.isOverLimit && track.startsWith('program')) return reject(reply, track, OVERLOADED);
     const closure = isWrite ? closureOf(options) : null;
     if (closure !== null) return reject(reply, track, closure);
-    if (isWrite) arrivals.set(request.raw, arrivedAt ?? performance.now());
+    if (request.method !== 'GET') arrivals.set(request.raw, arrivedAt ?? performance.now());
     if (arrivedAt !== undefined) return proceed();
     const hasLeft = (): boolean => {
       const isClosed = socket.destroyed || socket.writableEnded;

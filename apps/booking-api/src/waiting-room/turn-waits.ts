@@ -5,6 +5,7 @@ import { MAX_TURN_WAITS, TURN_WAIT_MS } from '@seatlog/contracts/queue-progress'
 import { HealthRegistry } from '@seatlog/service';
 import type { FastifyRequest } from 'fastify';
 import type { HttpAdapter } from '../http/http-adapter.ts';
+import { timeAtGate } from '../overload/shed-load.ts';
 import type { Visitor } from './entrance.service.ts';
 import { QueueLogService } from './queue-log.service.ts';
 
@@ -29,7 +30,8 @@ export class TurnWaits {
   /** Returns whether it has waited, and the buyer is still connected. One who has left must not count as having entered. */
   async wait(visitor: Visitor, { headers, raw }: FastifyRequest): Promise<boolean> {
     const wantedMs = 1000 * Number(WAIT.exec(String(headers['prefer']))?.[1] ?? 0);
-    const end = performance.now() + Math.min(wantedMs, TURN_WAIT_MS);
+    // The time in the line counts, because both together could exceed the timeout of a proxy.
+    const end = performance.now() + Math.min(wantedMs, TURN_WAIT_MS) - timeAtGate(raw);
     let hasWaited = false;
     while (performance.now() < end && this.#mayWait(visitor)) {
       this.#sleeping += 1;
