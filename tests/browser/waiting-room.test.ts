@@ -100,13 +100,13 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
     const crowd = new BookingApi(bookingApiUrl, 100);
     onTestFinished(() => crowd.destroy());
     const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
-    await fetch(`${bookingApiUrl}/events/arena/admission`, { method: 'POST', headers, body: '{"pace":20}' });
+    await fetch(`${bookingApiUrl}/events/arena/admission`, { method: 'POST', headers, body: '{"pace":60}' });
     await openQueue('arena');
     const page = await openPage('about:blank');
     const sessions = await Promise.all(Array.from({ length: 300 }, () => createSession(crowd)));
     const all = (method: 'PUT' | 'DELETE') => Promise.all(sessions.map((one) => crowd.place(method, one, 'arena')));
     await all('PUT');
-    const waiting = page.waitForRequest((request) => request.headers()['prefer'] === 'wait=8');
+    const waiting = page.waitForRequest((request) => 'prefer' in request.headers());
     await page.goto(`${bookingApiUrl}/hall/arena`);
     await waiting;
     await all('DELETE');

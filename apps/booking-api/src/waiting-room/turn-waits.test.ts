@@ -24,7 +24,7 @@ async function countWaiting({ apis, queues }: { apis: number; queues: number }):
   const log = { roomOf: () => ({ queue }) } as unknown as QueueLogService;
   const host = { httpAdapter: { connections: { limit: DEFAULT_MAX_CONNECTIONS } } };
   const processes = Array.from({ length: apis }, () => new TurnWaits(log, new HealthRegistry(), host as never));
-  const request = { headers: { prefer: 'wait=8' }, raw: { socket: {} } } as unknown as FastifyRequest;
+  const request = { headers: { prefer: 'wait=4' }, raw: { socket: {} } } as unknown as FastifyRequest;
   const waits = Array.from({ length: BUYERS }, (_, index) => {
     const visitor = { eventId: `date-${index % queues}`, sessionId: String(Math.floor(index / queues) + 1) };
     return processes[index % apis]!.wait(visitor, request);

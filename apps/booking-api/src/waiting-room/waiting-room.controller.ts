@@ -48,7 +48,7 @@ export class WaitingRoomController {
   @ApiHeader({
     name: 'Prefer',
     required: false,
-    description: 'With `wait=8`, a buyer in a moving queue gets the response at the turn, or after about 8 s at most.',
+    description: 'With `wait=4`, a buyer in a moving queue gets the response at the turn, or after about 4 s at most.',
   })
   @ApiResponse(placeResponse)
   @ApiBuyerSession()

@@ -428,7 +428,7 @@ it('Q10: holds back a request that prefers to wait until the turn, unless its bu
   const waits = vi.spyOn(api.app.get(TurnWaits), 'wait');
   const closed = new AbortController();
   await api.app.listen(0, '127.0.0.1');
-  const request = { method: 'PUT', headers: { ...sessionHeader('dan'), prefer: 'wait=8' }, signal: closed.signal };
+  const request = { method: 'PUT', headers: { ...sessionHeader('dan'), prefer: 'wait=4' }, signal: closed.signal };
   fetch((await api.app.getUrl()) + url, request).catch(() => {});
   await expect.poll(() => waits).toHaveBeenCalledOnce();
   const held = wait('cy', 'return=minimal, wait=3600');
@@ -436,6 +436,6 @@ it('Q10: holds back a request that prefers to wait until the turn, unless its bu
   closed.abort();
   for (const buyer of ['ann', 'bob']) await send(api, buyer, 'DELETE');
   // A busy machine can exceed the limit of one request.
-  for (let response = await held; response.json().state !== 'admitted';) response = await wait('cy', 'wait=8');
+  for (let response = await held; response.json().state !== 'admitted';) response = await wait('cy', 'wait=4');
   expect(await Promise.all(waits.mock.results.slice(0, 2).map(({ value }) => value))).toEqual([false, true]);
 });

@@ -2,8 +2,7 @@
 import type { Place, QueueStatus } from './waiting-room.ts';
 
 /** The longest time for which the API holds back a request for a place, until the turn has come. */
-export const TURN_WAIT_MS = 8000;
-export const WAIT_FOR_TURN = { prefer: `wait=${TURN_WAIT_MS / 1000}` };
+export const TURN_WAIT_MS = 4000;
 /**
  * Only this many requests wait in one API, and only those of this many buyers at the front of a queue. A proxy limits its
  * requests in flight, and would refuse newcomers and shoppers if the waiting ones took them all.
@@ -38,13 +37,26 @@ export function hasChanged({ state, number, queue }: Place, status: QueueStatus)
   return number === null ? status.phase !== 'before-draw' : state === 'waiting' && number <= status.admitted;
 }
 
-/** Returns whether the request after the pause should wait for the turn. That replaces the last polls. */
-export function expectsTurn(place: Place): boolean {
+/**
+ * Returns how long the next request should wait for the turn, or 0 if the turn is not that near. Such a request takes the
+ * place of the pause and is no longer, so the buyer sees the queue move as often as with polls.
+ */
+export function turnWaitSeconds(place: Place): number {
   const { phase, places, outlook } = place.queue;
-  if (place.state !== 'waiting' || phase !== 'admitting' || places < LONG_QUEUE || outlook === undefined) return false;
-  const turnsIn = (ms: number): number => (outlook.turnsPerSecond * ms) / 1000;
-  const turns = turnsIn(pollDelayMs(place)) + Math.min(turnsIn(TURN_WAIT_MS), MAX_TURN_WAITS);
-  return peopleAhead(place) < Math.min(turns, outlook.likelyTurns);
+  if (place.state !== 'waiting' || phase !== 'admitting' || places < LONG_QUEUE || outlook === undefined) return 0;
+  const seconds = Math.floor(Math.min(pollDelayMs(place), TURN_WAIT_MS) / 1000);
+  return peopleAhead(place) < Math.min(outlook.turnsPerSecond * seconds, MAX_TURN_WAITS, outlook.likelyTurns)
+    ? seconds
+    : 0;
+}
+
+export function waitHeaders(seconds: number): Record<string, string> {
+  return seconds > 0 ? { prefer: `wait=${seconds}` } : {};
+}
+
+/** An API that is full or shutting down responds at once. The buyer must then pause, instead of asking to wait again. */
+export function isWaitDeclined(seconds: number, elapsedMs: number): boolean {
+  return elapsedMs < (1000 * seconds) / 2;
 }
 
 export function pollDelayMs(place: Place): number {

@@ -1,11 +1,12 @@
 /** A client of the waiting room that sends the same requests as the waiting page. */
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import {
-  expectsTurn,
   hasChanged,
+  isWaitDeclined,
   needsCheckIn,
   pollDelayMs,
-  WAIT_FOR_TURN,
+  turnWaitSeconds,
+  waitHeaders,
   withStatus,
 } from '@seatlog/contracts/queue-progress';
 import type { BookingApi } from './booking-api.ts';
@@ -56,13 +57,22 @@ export async function takePlace(
 export async function waitForTurn(visit: QueueVisit, first: Place | null): Promise<Place | null> {
   let place = first;
   let sinceCheckInMs = 0;
+  let mustPause = false;
   while (place !== null && ['in-draw', 'after-draw', 'waiting'].includes(place.state)) {
     if (place.queue.phase === 'sold-out') break;
+    const waitSeconds: number = visit.hasOwnConnection === true && !mustPause ? turnWaitSeconds(place) : 0;
+    if (waitSeconds > 0) {
+      const sentAt = performance.now();
+      place = await takePlace(visit, waitHeaders(waitSeconds));
+      mustPause = isWaitDeclined(waitSeconds, performance.now() - sentAt);
+      sinceCheckInMs = 0;
+      continue;
+    }
+    mustPause = false;
     const delayMs = pollDelayMs(place) * (1 - (visit.jitter?.() ?? 0));
     if (!(await visit.pause(delayMs))) return null;
     sinceCheckInMs += delayMs;
-    const waitsForTurn = visit.hasOwnConnection === true && expectsTurn(place);
-    if (!waitsForTurn && !needsCheckIn(place, sinceCheckInMs)) {
+    if (!needsCheckIn(place, sinceCheckInMs)) {
       const response = await visit.api.queueStatus(visit.eventId);
       if (response.status === null || response.status === 503) continue;
       if (response.status !== 200) return null;
@@ -71,7 +81,7 @@ export async function waitForTurn(visit: QueueVisit, first: Place | null): Promi
         continue;
       }
     }
-    place = await takePlace(visit, waitsForTurn ? WAIT_FOR_TURN : {});
+    place = await takePlace(visit);
     sinceCheckInMs = 0;
   }
   return place;

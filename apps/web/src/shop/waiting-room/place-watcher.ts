@@ -5,11 +5,12 @@
  */
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import {
-  expectsTurn,
   hasChanged,
+  isWaitDeclined,
   needsCheckIn,
   pollDelayMs,
-  WAIT_FOR_TURN,
+  turnWaitSeconds,
+  waitHeaders,
   withStatus,
 } from '@seatlog/contracts/queue-progress';
 import { type Failure, isUnknownId, pauseAfter, type Reply, sendRequest } from '../../page/http.ts';
@@ -59,15 +60,21 @@ export class PlaceWatcher {
 
   async #watch(): Promise<void> {
     this.isWatching = true;
+    let waitSeconds = 0;
     while (!this.#closed.aborted) {
-      const reply = await this.#request();
+      const sentAt = performance.now();
+      const reply = await this.#request(waitSeconds);
+      const mustPause = !reply.ok || isWaitDeclined(waitSeconds, performance.now() - sentAt);
+      waitSeconds = 0;
       if (this.#closed.aborted) return;
       // The visitor has asked for a new place while this request was in flight.
       if (reply.ok && this.#isRenewing) continue;
       this.#accept(reply);
       await this.#onResponse();
       if (!this.isWatching) return;
-      await Promise.all([this.#untilNextPoll(), reply.ok ? Promise.resolve() : pauseAfter(reply)]);
+      if (!mustPause && this.place !== null) waitSeconds = turnWaitSeconds(this.place);
+      if (waitSeconds === 0)
+        await Promise.all([this.#untilNextPoll(), reply.ok ? Promise.resolve() : pauseAfter(reply)]);
     }
   }
 
@@ -92,18 +99,17 @@ export class PlaceWatcher {
     });
   }
 
-  async #request(): Promise<Reply<Place>> {
+  async #request(waitSeconds: number): Promise<Reply<Place>> {
     const { place } = this;
-    const waitsForTurn = place !== null && this.failure === null && expectsTurn(place);
     // The device's clock may have been set back.
-    if (place !== null && !waitsForTurn && !needsCheckIn(place, Math.abs(Date.now() - this.#checkedInAt))) {
+    if (place !== null && waitSeconds === 0 && !needsCheckIn(place, Math.abs(Date.now() - this.#checkedInAt))) {
       const reply = await sendRequest<QueueStatus>(this.#url);
       if (!reply.ok) return reply;
       // A cache can return a status that is older than the place.
       const queue = reply.value.now > place.queue.now ? reply.value : place.queue;
       if (!hasChanged(place, queue)) return { ...reply, value: withStatus(place, queue) };
     }
-    const reply = await this.#requestPlace(waitsForTurn ? WAIT_FOR_TURN : {});
+    const reply = await this.#requestPlace(waitHeaders(waitSeconds));
     if (reply.ok || reply.status !== 401) return reply;
     // The cookie may only have been deleted. If a new one does not arrive either, the browser blocks cookies.
     const session = await sendRequest('/session', { method: 'POST' });

@@ -1,11 +1,11 @@
 import type { Place, QueueStatus } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
 import {
-  expectsTurn,
   hasChanged,
   needsCheckIn,
   peopleAhead,
   pollDelayMs,
+  turnWaitSeconds,
   withStatus,
 } from '@seatlog/contracts/queue-progress';
 import { type Prospect, prospectOf } from './prospect.ts';
@@ -92,12 +92,19 @@ it('requests the place only after the draw, at its turn, and when the queue has 
 });
 
 it('Q10: waits for the turn only in a long queue that moves, if the turn is near and a seat is likely', () => {
-  const expects = (ahead: number, change: Partial<QueueStatus> = {}) =>
-    expectsTurn({ ...place(5000, { outlook, ...change }), ahead });
-  expect([0, 179, 180].map((ahead) => expects(ahead))).toEqual([true, true, false]);
-  const fast = { outlook: { ...outlook, turnsPerSecond: 200 }, poll: { ...queue.poll, maxMs: 1000 } };
-  expect([1199, 1200].map((ahead) => expects(ahead, fast))).toEqual([true, false]);
+  const poll = { ...queue.poll, minMs: 4000 };
+  const seconds = (ahead: number, change: Partial<QueueStatus> = {}) =>
+    turnWaitSeconds({ ...place(5000, { outlook, poll, ...change }), ahead });
+  expect([0, 79, 80].map((ahead) => seconds(ahead))).toEqual([4, 4, 0]);
+  const fast = { outlook: { ...outlook, turnsPerSecond: 400 } };
+  expect([999, 1000].map((ahead) => seconds(ahead, fast))).toEqual([4, 0]);
   const changes = [{ places: 299 }, { phase: 'paused' }, { outlook: { ...outlook, likelyTurns: 5 } }] as const;
-  expect(changes.map((change) => expects(5, change))).toEqual([false, false, false]);
-  expect(expectsTurn(place(null, { outlook }))).toBe(false);
+  expect(changes.map((change) => seconds(5, change))).toEqual([0, 0, 0]);
+  expect(turnWaitSeconds(place(null, { outlook }))).toBe(0);
+});
+
+it('waits no longer than it would pause, so that the place is shown as often', () => {
+  const seconds = (minMs: number) =>
+    turnWaitSeconds({ ...place(5000, { outlook, poll: { ...queue.poll, minMs } }), ahead: 0 });
+  expect([1000, 2900, 4000, 9000].map(seconds)).toEqual([1, 2, 4, 4]);
 });
