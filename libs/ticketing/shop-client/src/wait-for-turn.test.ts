@@ -18,7 +18,7 @@ const front = {
 afterEach(() => vi.useRealTimers());
 
 /** The third request for the place brings the turn. Returns what the buyer did until then. */
-async function stepsWith({ heldMs }: { heldMs: number }): Promise<string[]> {
+async function stepsWith({ heldMs, givesUp = false }: { heldMs: number; givesUp?: boolean }): Promise<string[]> {
   vi.useFakeTimers();
   const steps: string[] = [];
   let requests = 0;
@@ -33,13 +33,20 @@ async function stepsWith({ heldMs }: { heldMs: number }): Promise<string[]> {
       return { status: 200, body: front.queue };
     },
   } as unknown as BookingApi;
-  const pause = async (ms: number) => steps.push(`pause ${ms}`) > 0;
+  const pause = async (ms: number) => {
+    if (ms > 0) steps.push(`pause ${ms}`);
+    return !givesUp;
+  };
   await waitForTurn({ api, eventId: 'arena', session: '', pause, hasOwnConnection: true }, front);
   return steps;
 }
 
 it('Q10: waits for a near turn in a request, instead of a pause', async () => {
   expect(await stepsWith({ heldMs: 4000 })).toEqual(['place wait=4', 'place wait=4', 'place wait=4']);
+});
+
+it('leaves the queue if the buyer has given up during a wait', async () => {
+  expect(await stepsWith({ heldMs: 4000, givesUp: true })).toEqual(['place wait=4']);
 });
 
 it('Q10: pauses if the API does not hold the request back', async () => {

@@ -66,6 +66,8 @@ export async function waitForTurn(visit: QueueVisit, first: Place | null): Promi
       place = await takePlace(visit, waitHeaders(waitSeconds));
       mustPause = isWaitDeclined(waitSeconds, performance.now() - sentAt);
       sinceCheckInMs = 0;
+      // The buyer may have given up during the wait.
+      if (!(await visit.pause(0))) return null;
       continue;
     }
     mustPause = false;
