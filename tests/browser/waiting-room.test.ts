@@ -11,6 +11,8 @@ import { expectAccessible } from './axe.ts';
 import { openPage, useBrowser } from './browser.ts';
 import { chooseSeats, confirmation, heldFor, pay, seatCell } from './shop-page.ts';
 
+const MAX_SHOPPERS = 20;
+
 function recordRequests(page: Page): readonly string[] {
   const requests: string[] = [];
   page.on('request', (request) => requests.push(`${request.method()} ${new URL(request.url()).pathname}`));
@@ -37,7 +39,11 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   let api: BookingApi;
   useBrowser();
   beforeAll(async () => {
-    const appEnvironment = { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: '1' };
+    const appEnvironment = {
+      WAITING_ROOM: 'auto',
+      WAITING_ROOM_THRESHOLD: '1',
+      WAITING_ROOM_MAX_SHOPPERS: String(MAX_SHOPPERS),
+    };
     stack = await SaleStack.start({
       seatMap: true,
       durable: false,
@@ -96,20 +102,17 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
   });
 
   it('Q10: lets a request wait for the turn at the front of a long queue, instead of polling', async () => {
-    const { bookingApiUrl, operatorSecret } = stack.endpoints;
+    const { bookingApiUrl } = stack.endpoints;
     const crowd = new BookingApi(bookingApiUrl, 100);
     onTestFinished(() => crowd.destroy());
-    const headers = { authorization: `Bearer ${operatorSecret}`, 'content-type': 'application/json' };
-    await fetch(`${bookingApiUrl}/events/arena/admission`, { method: 'POST', headers, body: '{"pace":60}' });
-    await openQueue('arena');
-    const page = await openPage('about:blank');
-    const sessions = await Promise.all(Array.from({ length: 300 }, () => createSession(crowd)));
-    const all = (method: 'PUT' | 'DELETE') => Promise.all(sessions.map((one) => crowd.place(method, one, 'arena')));
-    await all('PUT');
+    // The shop is full, so the page stays at the front of the queue until a shopper leaves.
+    const shoppers = await Promise.all(Array.from({ length: MAX_SHOPPERS }, () => openQueue('arena')));
+    const page = await openPage(`${bookingApiUrl}/hall/arena`);
+    await page.getByText('People ahead of you 0').waitFor();
     const waiting = page.waitForRequest((request) => 'prefer' in request.headers());
-    await page.goto(`${bookingApiUrl}/hall/arena`);
-    await waiting;
-    await all('DELETE');
+    await Promise.all(Array.from({ length: 300 }, async () => crowd.place('PUT', await createSession(crowd), 'arena')));
+    expect((await waiting).headers()['prefer']).toBe('wait=1');
+    await crowd.place('DELETE', shoppers[0]!, 'arena');
     await page.getByText('Please choose your seats by').waitFor();
   });
 
