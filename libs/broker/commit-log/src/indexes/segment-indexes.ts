@@ -14,8 +14,8 @@ const MAX_ENTRIES_FOR_GAPS = 512 * 1024;
  * Offset index and time index of a segment, with their files. Both are derived from the log: a start rebuilds files
  * that are incomplete or missing.
  *
- * Unlike Kafka, the first batch of a segment always has an entry. The files are neither preallocated nor synced,
- * because damaged ones are rebuilt from the log.
+ * Unlike Kafka, the first batch of a segment always has an entry. The files are not preallocated, and `save` does
+ * not sync them, because damaged ones are rebuilt from the log.
  */
 export class SegmentIndexes {
   readonly #files: FileSystem;

@@ -362,3 +362,18 @@ describe('F13: operations that a crash interrupted', () => {
     expect(test.log().read(5, { maxBytes: 1, upperBound: 40 }).nextOffset).toBe(20);
   });
 });
+
+it('F4: opens a log with gaps whole after a clean stop and a power failure', () => {
+  const offsets = [0, 1, 4, 5, 6, 9, 12, 13];
+  for (let seed = 1; seed <= 50; seed += 1) {
+    const test = openTestDirectory({ seed, config: { cleanupPolicy: 'compact', segmentBytes: 200 } });
+    for (const baseOffset of offsets) test.log().appendAsFollower(testBatch({ baseOffset }), () => {});
+    test.turns.endAll();
+    // The start after a crash writes the indexes again.
+    const recovered = test.crash('process');
+    recovered.close();
+    const restarted = recovered.crash('power');
+    expect([...restarted.directory.failures], `seed ${seed}`).toEqual([]);
+    expect(contentsOf(restarted.log()).map((batch) => batchBaseOffset(batch))).toEqual(offsets);
+  }
+});

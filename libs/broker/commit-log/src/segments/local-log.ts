@@ -7,7 +7,7 @@ import type { LogEnvironment } from '../log-environment.ts';
 import { type BatchesAhead, type RollCandidate, LogSegment, MAX_RELATIVE_OFFSET } from './log-segment.ts';
 import type { AbortedTransaction, SegmentDescription } from '../partition-log.ts';
 import { partitionName } from '../directory/partition-name.ts';
-import type { SegmentFileType } from './segment-files.ts';
+import { type SegmentFileType, segmentFilePath } from './segment-files.ts';
 import { SegmentList } from './segment-list.ts';
 
 export interface LogIdentity {
@@ -88,6 +88,25 @@ export class LocalLog {
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       this.report('warn', `Cannot save ${what}; rebuilding it at the next start: ${error.message}`);
+    }
+  }
+
+  /**
+   * After a clean stop, a start believes the offset index about where a batch beside a gap belongs (Z8). An index that a
+   * power failure has damaged would make a sound batch look corrupt, so a log with gaps syncs them before it closes.
+   */
+  syncIndexesOfGaps(): void {
+    if (!this.mayHaveGaps) return;
+    const { files } = this.#environment;
+    for (const { baseOffset } of this.segments.all) {
+      const path = segmentFilePath(this.identity.directory, baseOffset, 'index');
+      if (files.stat(path) === null) continue;
+      const file = files.open(path, 'write');
+      try {
+        file.syncNow();
+      } finally {
+        file.close();
+      }
     }
   }
 
