@@ -19,11 +19,13 @@ class Process {
   readonly clock = new ManualClock();
   readonly directory: LogDirectory;
   readonly application: BrokerMetadataPublisher;
+  readonly replicas: ReplicaManager;
 
   constructor(fileSystem: MemoryFileSystem) {
     const { clock, turns } = this;
     const ports = { fileSystem, clock, timers: clock, turns, random, network: new MemoryNetwork(turns) };
     const replicas = new ReplicaManager({ ...ports, config, log: silentLogger, metrics: createMetrics() });
+    this.replicas = replicas;
     this.directory = openNodeDirectory(config, ports, replicas, silentLogger);
     this.application = new BrokerMetadataPublisher({
       ...ports,
@@ -103,4 +105,20 @@ it('creates and deletes the logs of a large topic over several turns of the even
   expect(existing()).toBe(34);
   broker.turns.endAll();
   expect(existing()).toBe(0);
+});
+
+it('leaves the replicas of a broker that shuts down stopped, when their partition changes', async () => {
+  const controller = new MemoryBroker();
+  controller.createTopic('seats', { partitions: 1, replicas: 1 });
+  const broker = new Process(new MemoryFileSystem());
+  const { image } = controller.metadata;
+  await broker.load(image);
+  broker.application.apply(image);
+  broker.replicas.stop();
+  broker.application.stop();
+
+  const topic = image.topics.get('seats')!;
+  const partitions = topic.partitions.map((partition) => ({ ...partition, leaderEpoch: 5, partitionEpoch: 5 }));
+  broker.application.apply({ ...image, topics: new Map([['seats', { ...topic, partitions }]]) });
+  expect(broker.replicas.partition('seats', 0)?.describeReplication().role).toBe('idle');
 });

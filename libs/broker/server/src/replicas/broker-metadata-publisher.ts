@@ -159,6 +159,8 @@ export class BrokerMetadataPublisher {
    * follows in the next turns of the event loop, because each one costs several file operations.
    */
   readonly apply = (image: MetadataImage): void => {
+    // The controller of the node outlives its broker, and a change would start a stopped replica again.
+    if (this.#isStopped) return;
     const { replicas, nodeId } = this.#options;
     const changes = computeDelta(this.#appliedImage, image);
     this.#appliedImage = image;
@@ -188,7 +190,7 @@ export class BrokerMetadataPublisher {
     this.#changeLogs();
   };
 
-  /** Stops the changes that are still scheduled. The next start creates missing logs and quarantines deleted ones. */
+  /** Stops the changes that are still scheduled, and ignores further ones. The next start creates missing logs and quarantines deleted ones. */
   stop(): void {
     this.#isStopped = true;
     this.#reopener.stop();
