@@ -1,4 +1,5 @@
 import { batchesIn, batchLastOffset, isBatchCrcValid } from '@seatlog/kafka-protocol';
+import { NO_LEADER } from '@seatlog/metadata-quorum';
 import type { SeededRandom } from '@seatlog/runtime/testing';
 import type { ClusterChecker } from './cluster-checker.ts';
 import type { Machine } from './machine.ts';
@@ -40,11 +41,17 @@ export class Corruption {
     });
   }
 
-  /** A replica in which a start has found the damage stays offline, until the operator removes it. */
+  /**
+   * A replica stays offline until the operator removes it, if a start has found the damage, or if no other replica may
+   * lead while it exists.
+   */
   replaceOfflineDisk(): void {
     const victim = this.#victim;
-    if (victim?.isHealthy === true && this.#checker.replica(victim.node.id, TOPIC, PARTITION) === undefined)
-      victim.wipe(0);
+    if (victim?.isHealthy !== true) return;
+    const { id } = victim.node;
+    const image = this.#checker.partitions.get(NAME)?.image;
+    const isAwaited = image?.leader === NO_LEADER && image.elr.includes(id);
+    if (isAwaited || this.#checker.replica(id, TOPIC, PARTITION) === undefined) victim.wipe(0);
   }
 
   /** Returns whether the damage is gone. From then on, the checks read the whole logs again. */
