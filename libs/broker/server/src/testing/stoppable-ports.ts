@@ -125,7 +125,7 @@ export class StoppablePorts {
     return {
       memory: () => receiver.memory(),
       received: (memory, length) => {
-        if (!this.#isStopped) return receiver.received(memory, length);
+        if (!this.#isStopped && !this.#isDead) return receiver.received(memory, length);
         // `slice` of a Buffer would return a view, and the receiver reuses that memory.
         const bytes = Uint8Array.from(memory.subarray(0, length));
         run(() => receiver.received(bytes, length));
