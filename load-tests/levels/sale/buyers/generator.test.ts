@@ -123,6 +123,26 @@ describe('the generator', () => {
     });
   });
 
+  it('counts no failure for a buyer who is in the queue when the test is interrupted', async () => {
+    const poll = { minMs: 20, maxMs: 20, msPerPlace: 1, checkInMs: 0 };
+    const place = { state: 'waiting', number: 5, queue: { phase: 'admitting', admitted: 0, poll } };
+    let places = 0;
+    await using server = createServer((request, response) => {
+      if (request.url === '/session') return void response.writeHead(201).end('{"session":"id.signature"}');
+      places += 1;
+      response.writeHead(200, { 'content-type': 'application/json', connection: 'close' }).end(JSON.stringify(place));
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { clock, run, generator } = await startGenerator(url, { rate: 1, profile: 'page' });
+    clock.advance(1000);
+    await expect.poll(() => places).toBeGreaterThan(1);
+    generator.stop();
+    const ticks = setInterval(() => clock.advance(10), 10);
+    onTestFinished(() => clearInterval(ticks));
+    expect(await run).toMatchObject({ counts: { offered: 1 }, failedBuyers: [], turnedAway: 0 });
+  });
+
   it('requests the same seats with the same keys if the seed is the same', async () => {
     const first = await scriptedApi(['accept']);
     const second = await scriptedApi(['accept']);

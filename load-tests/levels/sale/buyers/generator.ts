@@ -197,6 +197,8 @@ export class Generator {
         tally.counts.started += 1;
         const visitor = { ...arrival, userId: buyerOf(arrival).userId, number: this.#earlierBuyers + arrival.index };
         const gaveUp = await buyers.visit(visitor).catch(this.#mistake.reject);
+        // A buyer whom an interruption has called off counts as still waiting, because the shop has not failed them.
+        if (this.#stoppedAt !== null && gaveUp && gaveUp.lastFailure === undefined) return;
         tally.ended(buyerOf(arrival), gaveUp ?? null, clock.monotonic() - arrival.scheduledAt);
       },
     });
