@@ -8,6 +8,7 @@ const WELL = {
   isFenced: false,
   isInSync: true,
   isOffline: false,
+  isRepairable: false,
 };
 
 const replica = (given: Partial<ReplicaStatus> = {}): ReplicaStatus => ({ ...WELL, ...given });
@@ -31,6 +32,12 @@ describe('reports of a replica to the controller', () => {
     reports.onReported(failing);
     reports.maybeReport(replica({ isFailing: true, isFenced: true, isInSync: false, isOffline: true }));
     expect(reports.onPauseElapsed(failing)).toBeNull();
+  });
+
+  it('F3: say that a corrupt replica is offline, also if it has already left the ISR', () => {
+    const corrupt = replica({ isFailing: true, isFenced: true, isInSync: false, isRepairable: true });
+    expect(new AssignmentsManager(10).maybeReport(corrupt)).toMatchObject({ type: 'report', isOffline: true });
+    expect(new AssignmentsManager(10).maybeReport({ ...corrupt, isOffline: true })).toBeNull();
   });
 
   it('F7: probe a full disk regularly, and report the replica as online when there is space', () => {

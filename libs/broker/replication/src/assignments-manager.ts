@@ -25,6 +25,8 @@ export interface ReplicaStatus {
   /** Whether the metadata lists the replica in the ISR together with other replicas. */
   readonly isInSync: boolean;
   readonly isOffline: boolean;
+  /** Whether the log is corrupt, and another replica leads, from which it could fetch its records again. */
+  readonly isRepairable: boolean;
 }
 
 /**
@@ -88,6 +90,8 @@ export class AssignmentsManager<Replica extends ReplicaStatus> {
   #next(replica: Replica): AssignmentEffect<Replica> | null {
     const { isFailing, isInSync, isOffline } = replica;
     if (isFailing && isInSync && !isOffline) return { type: 'report', replica, isOffline: true };
+    // A repair begins only when the replica is offline, and it may have left the ISR before its report arrived (F3).
+    if (replica.isRepairable && !isOffline) return { type: 'report', replica, isOffline: true };
     if (shouldProbe(replica)) return { type: 'arm-pause', replica, delayMs: this.#pauseMs };
     return isOffline && !isFailing ? { type: 'report', replica, isOffline: false } : null;
   }

@@ -273,6 +273,10 @@ export class Partition implements ReadablePartition, AssignedReplica {
     return this.#metadata !== null && isReplicaOffline(this.#metadata, this.#context.nodeId);
   }
 
+  get isRepairable(): boolean {
+    return this.log.failure?.code === 'LOG_CORRUPT' && this.leaderId >= 0 && this.leaderId !== this.#context.nodeId;
+  }
+
   /** Called when the log rejects appends, temporarily or permanently. */
   logFailed(): void {
     this.#hasFailed = true;

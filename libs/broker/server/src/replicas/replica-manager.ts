@@ -203,6 +203,7 @@ export class ReplicaManager implements ReplicaService {
       isFenced: true,
       isInSync: hasOtherInSyncReplicas(partition, nodeId),
       isOffline: isReplicaOffline(partition, nodeId),
+      isRepairable: false,
       checkFreeSpace: (done: () => void) => done(),
     };
     this.#partitionContext.assignmentsSender.onReplicaChanged(replica);
