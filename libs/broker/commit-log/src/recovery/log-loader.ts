@@ -14,6 +14,7 @@ import { completeSwaps } from './swap-files.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerStateManager } from '../producers/producer-state-manager.ts';
 import {
+  deleteZeroedIndex,
   sanityCheckSegment,
   restoreBelow,
   rebuildSegment,
@@ -285,6 +286,8 @@ class LogLoader {
     const isLast = nextBaseOffset === undefined;
     const isTrusted = isLast ? this.#options.hadCleanShutdown : nextBaseOffset <= this.#trustedEnd;
     const expectedEnd = nextBaseOffset ?? this.#options.recoveryPoint;
+    if (this.#options.mayHaveGaps === true && !this.#hasSyncedIndexes(expectedEnd))
+      deleteZeroedIndex(this.#environment.files, this.#identity.directory, segment);
     const scan = yield* isTrusted
       ? this.#sanityCheck(segment, expectedEnd)
       : this.#recoverSegment(segment, loadedSegments);
@@ -309,10 +312,14 @@ class LogLoader {
     return null;
   }
 
-  /** After a crash, the indexes may describe truncated batches, unless the cleaner has written them. */
-  *#verifyTail(segment: LogSegment, expectedEnd: number): CooperativeTask<void> {
+  /** After a crash, the indexes may be damaged or describe truncated batches, unless the cleaner has written them. */
+  #hasSyncedIndexes(segmentEnd: number): boolean {
     const { hadCleanShutdown, cleanedOffset } = this.#options;
-    if (expectedEnd <= segment.baseOffset || (!hadCleanShutdown && expectedEnd > (cleanedOffset ?? 0))) return;
+    return hadCleanShutdown || segmentEnd <= (cleanedOffset ?? 0);
+  }
+
+  *#verifyTail(segment: LogSegment, expectedEnd: number): CooperativeTask<void> {
+    if (expectedEnd <= segment.baseOffset || !this.#hasSyncedIndexes(expectedEnd)) return;
     const indexes = SegmentIndexes.load(this.#environment.files, this.#identity.directory, segment.baseOffset);
     if (indexes !== null) yield* verifyTail(segment, indexes, expectedEnd);
   }

@@ -377,3 +377,17 @@ it('F4: opens a log with gaps whole after a clean stop and a power failure', () 
     expect(contentsOf(restarted.log()).map((batch) => batchBaseOffset(batch))).toEqual(offsets);
   }
 });
+
+it.each([300, 10_000])(
+  'F4: rebuilds an index whose first entry is lost beside a gap, in segments of %i bytes',
+  (segmentBytes) => {
+    const offsets = [1, 4, 5, 6, 7];
+    const test = openTestDirectory({ config: { cleanupPolicy: 'compact', segmentBytes } });
+    for (const baseOffset of offsets) test.log().appendAsFollower(testBatch({ baseOffset }), () => {});
+    test.turns.endAll();
+    test.close();
+    test.files.unlink('/logs/.kafka_cleanshutdown');
+    test.files.editFile(FIRST.replace(/log$/, 'index'), (contents) => contents.slice().fill(0, 0, 8));
+    expect(contentsOf(test.crash('process').log()).map((batch) => batchBaseOffset(batch))).toEqual(offsets);
+  },
+);

@@ -1,7 +1,9 @@
 import { type BatchHeaderView, batchMaxTimestamp, RECORD_BATCH_OVERHEAD } from '@seatlog/kafka-protocol';
 import type { FileSystem } from '@seatlog/runtime';
 import { type BatchCorruption, walkBatches, walkBatchesCooperatively } from '../segments/batch-walk.ts';
+import { readHeader } from '../segments/header-verifier.ts';
 import type { LogSegment, SegmentState } from '../segments/log-segment.ts';
+import { segmentFilePath } from '../segments/segment-files.ts';
 import { SegmentIndexes } from '../indexes/segment-indexes.ts';
 import type { CooperativeTask } from '../cooperative-task.ts';
 import { NeighbourCheck } from './neighbour-check.ts';
@@ -38,6 +40,18 @@ export function sanityCheckSegment(
   const tail = scanTail(segment, indexes, sizeBytes, Number.POSITIVE_INFINITY);
   if (tail === null || tail.sizeBytes !== sizeBytes || tail.unindexedBytes >= indexIntervalBytes) return null;
   return { ...tail, indexes };
+}
+
+/**
+ * Deletes an offset index whose first entry a power failure has replaced by zeros, so that it is rebuilt. Zeros in any other
+ * entry break the order of the entries. In the first one they look valid, and would make a batch beside a gap seem moved.
+ */
+export function deleteZeroedIndex(files: FileSystem, directory: string, segment: LogSegment): void {
+  const indexes = SegmentIndexes.load(files, directory, segment.baseOffset);
+  if (indexes === null || indexes.offsets.entryCount === 0) return;
+  const isZero = indexes.offsets.positionAt(0) === 0 && indexes.offsets.offsetAt(0) === 0;
+  if (isZero && !indexes.matches(0, readHeader(segment.file, 0), 0))
+    files.unlink(segmentFilePath(directory, segment.baseOffset, 'index'));
 }
 
 /**
