@@ -250,7 +250,7 @@ describe('the reports of the APIs', () => {
   it('L18: start at the pace that the weakest can take its part of, until it dies', () => {
     const weak = { coreShare: 0.25 };
     const queues = [queueAfter([weak]), queueAfter([{}, {}, weak]), queueAfter([{}, {}, weak], [{}, {}])];
-    expect(queues.map(({ rooms }) => rooms.shopCapacity.pace.current(null, 0).perSecond)).toEqual([45, 135, 180]);
+    expect(queues.map(({ rooms }) => rooms.shopCapacity.pace.current(null, 0).perSecond)).toEqual([40, 120, 160]);
   });
 
   it('L18: name what any of them waits for, however busy they look', () => {

@@ -12,7 +12,7 @@ import { WorkerLimit, type WorkerLoad } from './worker-limit.ts';
 /** The shop admits buyers in rounds of this length. */
 export const ROUND_MS = 1000;
 /** The automatic pace of APIs with a whole fast core, before they have shown that they can take more. */
-const START_PACE = 180;
+const START_PACE = 160;
 /** The strength of APIs that have not measured their core. */
 export const UNKNOWN_STRENGTH = 0.5;
 /** The automatic pace is this multiple of the purchases that the shop is serving. */

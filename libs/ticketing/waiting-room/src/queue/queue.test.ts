@@ -321,7 +321,7 @@ describe('the operator’s limit', () => {
       '{"type":"Present","eventId":"gala","queueId":1,"at":0,"numbers":[],"load":{"api":"a","coreShare":0.5,"coreSpeed":0.5,"utilization":0.1,"machineUtilization":0.1,"isSlow":false,"isProviderSlow":false,"confirmedPerSecond":null}}',
     ];
     const { control, rooms } = replay(opened, ...stored.map((text) => queueRecordSchema.parse(JSON.parse(text))));
-    expect([control, rooms.shopCapacity.pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 45]);
+    expect([control, rooms.shopCapacity.pace.lasting(null)]).toEqual([{ isPaused: true, maxPace: 7, pace: null }, 40]);
   });
 
   it('Q12: keeps an empty queue open until its last turn has ended', () => {
