@@ -375,8 +375,8 @@ export class UnifiedLog implements CleanableLog {
     if (!epochs.isSaved) epochs.save();
     local.trySaveDerived('index', () => local.segments.active.onBecomeInactiveSegment());
     local.trySaveDerived('producer snapshot', () => snapshots.take(local.endOffset, producers));
-    local.syncIndexesOfGaps();
     this.#appender.syncNow();
+    local.syncIndexesOfGaps();
   }
 
   /**
