@@ -391,3 +391,17 @@ it.each([300, 10_000])(
     expect(contentsOf(test.crash('process').log()).map((batch) => batchBaseOffset(batch))).toEqual(offsets);
   },
 );
+
+it.each([
+  ['magic', 16],
+  ['last offset', 26],
+])('F3: opens a log with gaps after a crash, although the %s of its first batch is damaged', (_field, position) => {
+  const test = openTestDirectory({ config: { cleanupPolicy: 'compact', segmentBytes: 500, indexIntervalBytes: 100 } });
+  for (const baseOffset of [0, 4, 5, 6, 7, 8])
+    test.log().appendAsFollower(testBatch({ baseOffset, timestamp: START + baseOffset }), () => {});
+  test.turns.endAll();
+  test.close();
+  test.files.unlink('/logs/.kafka_cleanshutdown');
+  test.files.editFile(FIRST, (contents) => contents.with(position, contents[position]! ^ 0x80));
+  expect([...test.crash('process').directory.failures]).toEqual([]);
+});

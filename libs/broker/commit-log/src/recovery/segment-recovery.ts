@@ -50,8 +50,12 @@ export function deleteZeroedIndex(files: FileSystem, directory: string, segment:
   const indexes = SegmentIndexes.load(files, directory, segment.baseOffset);
   if (indexes === null || indexes.offsets.entryCount === 0) return;
   const isZero = indexes.offsets.positionAt(0) === 0 && indexes.offsets.offsetAt(0) === 0;
-  if (isZero && !indexes.matches(0, readHeader(segment.file, 0), 0))
-    files.unlink(segmentFilePath(directory, segment.baseOffset, 'index'));
+  if (!isZero || indexes.matches(0, readHeader(segment.file, 0), 0)) return;
+  // If the batch is the damaged one, the index stays. A rebuild would fail, while a read leads to a repair.
+  const { file, baseOffset } = segment;
+  const range = { from: 0, to: file.size(), expectedOffset: baseOffset, depth: 'bodies' } as const;
+  if (walkBatches(file, range, () => false).corruption === null)
+    files.unlink(segmentFilePath(directory, baseOffset, 'index'));
 }
 
 /**
