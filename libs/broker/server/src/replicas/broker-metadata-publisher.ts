@@ -190,7 +190,10 @@ export class BrokerMetadataPublisher {
     this.#changeLogs();
   };
 
-  /** Stops the changes that are still scheduled, and ignores further ones. The next start creates missing logs and quarantines deleted ones. */
+  /**
+   * Stops the changes that are still scheduled, and ignores further ones. The next start creates missing logs and
+   * quarantines deleted ones.
+   */
   stop(): void {
     this.#isStopped = true;
     this.#reopener.stop();
