@@ -40,9 +40,10 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   const seats = basket.seats.value.join();
   useLayoutEffect(() => payment.forgetProblem(), [payment, seats]);
 
-  // The pay button disappears while the outcome is unknown.
+  // The pay button disappears while the outcome is unknown. Whatever scrolls after an outcome is a layout effect here, so
+  // that it runs before the panel scrolls to the message. Other effects of two components have no fixed order.
   const hadOutcome = useRef(true);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const field = form.current?.elements.namedItem(invalidField ?? '') as HTMLElement | null | undefined;
     if (state.type === 'ready' && !hadOutcome.current) (field ?? card.current)?.focus();
     hadOutcome.current = state.type === 'ready';
@@ -54,7 +55,7 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   useEffect(() => {
     if (incompleteCards > 0) showCard();
   }, [incompleteCards]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (problem?.code === 'PAYMENT_DECLINED') showCard();
   }, [problem]);
   const readToken = async (): Promise<string | null> => {
