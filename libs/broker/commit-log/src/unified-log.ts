@@ -376,7 +376,7 @@ export class UnifiedLog implements CleanableLog {
     local.trySaveDerived('index', () => local.segments.active.onBecomeInactiveSegment());
     local.trySaveDerived('producer snapshot', () => snapshots.take(local.endOffset, producers));
     this.#appender.syncNow();
-    local.syncIndexesOfGaps();
+    local.syncIndexesOfGaps(this.cleaning.cleanedOffset ?? 0);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { batchBaseOffset } from '@seatlog/kafka-protocol';
+import { batchBaseOffset, MemoryRecordsBuilder } from '@seatlog/kafka-protocol';
 import { describe, expect, it } from 'vitest';
 import { contentsOf } from '../testing/crash-model.ts';
 import { testBatch } from '../testing/test-batch.ts';
@@ -404,4 +404,21 @@ it.each([
   test.files.unlink('/logs/.kafka_cleanshutdown');
   test.files.editFile(FIRST, (contents) => contents.with(position, contents[position]! ^ 0x80));
   expect([...test.crash('process').directory.failures]).toEqual([]);
+});
+
+it('does not sync the indexes of compacted segments again at a clean stop', () => {
+  const test = openTestDirectory({ config: { cleanupPolicy: 'compact', segmentBytes: 100 } });
+  const log = test.log();
+  for (let index = 0; index < 40; index += 1) {
+    const builder = new MemoryRecordsBuilder();
+    builder.append(START, `key-${index % 30}`, 'value');
+    test.append(log, builder.build());
+  }
+  log.updateHighWatermark(log.logEndOffset);
+  test.directory.compact(() => {});
+  test.turns.endAll();
+  const synced: string[] = [];
+  test.files.fault = ({ name, path }) => void (name === 'sync' && path.endsWith('.index') && synced.push(path));
+  test.close();
+  expect(synced.map((path) => Number(/\d{20}/.exec(path)?.[0]))).toEqual([38, 39]);
 });

@@ -94,11 +94,12 @@ export class LocalLog {
   /**
    * After a clean stop, a start believes the offset index about where a batch beside a gap belongs (Z8). An index that a
    * power failure has damaged would make a sound batch look corrupt, so a log with gaps syncs them before it closes.
+   * The cleaner has already synced those below `cleanedOffset`.
    */
-  syncIndexesOfGaps(): void {
+  syncIndexesOfGaps(cleanedOffset: number): void {
     if (!this.mayHaveGaps) return;
     const { files } = this.#environment;
-    for (const { baseOffset } of this.segments.all) {
+    for (const { baseOffset } of this.segments.all.filter(({ nextOffset }) => nextOffset >= cleanedOffset)) {
       const path = segmentFilePath(this.identity.directory, baseOffset, 'index');
       if (files.stat(path) === null) continue;
       const file = files.open(path, 'write');
