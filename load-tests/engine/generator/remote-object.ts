@@ -24,9 +24,14 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
   readonly #exited = Promise.withResolvers<void>();
   readonly #calls = new Map<number, PromiseWithResolvers<unknown>>();
   #nextId = 0;
+  #end: Error | undefined;
 
-  /** `file` is a program that calls `serveObject`. */
-  constructor(file: string, nodeOptions: readonly string[] = []) {
+  /** `file` is a program that calls `serveObject`. `explainExit` words the error of all calls after its exit. */
+  constructor(
+    file: string,
+    nodeOptions: readonly string[] = [],
+    explainExit = (how: string): string => `${basename(file)} exited (${how})`,
+  ) {
     this.#child = fork(file, {
       execArgv: [...nodeOptions],
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -35,14 +40,13 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
       detached: true,
     });
     const onEnd = (error: Error): void => {
+      this.#end = error;
       for (const call of this.#calls.values()) call.reject(error);
       this.#exited.resolve();
     };
     this.#child.on('message', (message) => this.#onMessage(message as ChildMessage<Event>));
     this.#child.on('error', onEnd);
-    this.#child.on('exit', (code, signal) =>
-      onEnd(new Error(`${basename(file)} exited (${signal ?? `code ${code}`})`)),
-    );
+    this.#child.on('exit', (code, signal) => onEnd(new Error(explainExit(signal ?? `code ${code}`))));
   }
 
   get pid(): number {
@@ -54,11 +58,13 @@ export class RemoteObject<Target, Event = never> implements AsyncDisposable {
     method: Name,
     ...args: Parameters<Method<Target, Name>>
   ): Promise<Awaited<ReturnType<Method<Target, Name>>>> {
+    if (this.#end) throw this.#end;
     const id = this.#nextId++;
     const call = Promise.withResolvers<unknown>();
     this.#calls.set(id, call);
     this.#child.send({ id, method, args } satisfies Call, (error) => {
-      if (error !== null) call.reject(error);
+      // A closed channel means that the process is exiting, which rejects the call with a better reason.
+      if (error !== null && this.#child.connected && !('syscall' in error)) call.reject(error);
     });
     return (await call.promise.finally(() => this.#calls.delete(id))) as Awaited<ReturnType<Method<Target, Name>>>;
   }

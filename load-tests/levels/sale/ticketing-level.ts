@@ -64,7 +64,12 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
             await buildApps(context.signal, context.onProgress);
           built.add(context.plan);
           // The generator loads its code while the servers start.
-          const options = { context, settings, seed, generator: startGenerator(isSpike(settings)) };
+          const options = {
+            context,
+            settings,
+            seed,
+            generator: startGenerator(isSpike(settings), driver !== undefined),
+          };
           try {
             // Other commands of the lab do not need the trials of a sale.
             if (driver !== undefined) {

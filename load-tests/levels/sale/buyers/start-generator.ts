@@ -13,7 +13,14 @@ const SPIKE_YOUNG_GENERATION_MIB = 16;
 
 export type SaleGenerator = RemoteObject<GeneratorMethods, GeneratorEvent>;
 
-export function startGenerator(isSpike = false): SaleGenerator {
+const explainDriverExit = (how: string): string =>
+  `The process of the driver has ended (${how}). Look for an error that the driver does not catch, such as that of a promise without await.`;
+
+export function startGenerator(isSpike = false, hasDriver = false): SaleGenerator {
   const mebibytes = isSpike ? SPIKE_YOUNG_GENERATION_MIB : YOUNG_GENERATION_MIB;
-  return new RemoteObject(programFile('lab-buyers'), [`--max-semi-space-size=${mebibytes}`]);
+  return new RemoteObject(
+    programFile('lab-buyers'),
+    [`--max-semi-space-size=${mebibytes}`],
+    hasDriver ? explainDriverExit : undefined,
+  );
 }
