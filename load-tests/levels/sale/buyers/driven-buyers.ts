@@ -3,8 +3,9 @@
  * a crowd send a single request for a seat of their own, as in the shop.
  */
 import { randomUUID } from 'node:crypto';
+import type { Failed } from '../outcomes/failures.ts';
 import type { Buyers, BuyersOptions, Visitor } from './buyers.ts';
-import type { DriverCalls, FailedCall } from './driver-calls.ts';
+import type { DriverCalls } from './driver-calls.ts';
 import type { GaveUp } from './tally.ts';
 
 /** One of this many buyers competes for a seat, and another one repeats its request. */
@@ -23,24 +24,27 @@ function seatOwnerOf(index: number): number {
 export function drivenBuyers(options: BuyersOptions, driver: DriverCalls): Buyers {
   const { clock, now, job, requests, tally, onAccepted } = options;
   const isCrowd = job.settings.crowd === 'on';
-  const onCall = (failure?: FailedCall): void => void tally.request(failure?.response);
+  const onCall = (failure?: Failed): void => void tally.request(failure);
+  const patienceMs = 1000 * job.settings.patience;
   async function visit({ userId, index, scheduledAt }: Visitor): Promise<GaveUp | null> {
     const seatIds = requests[isCrowd ? index : seatOwnerOf(index)]?.seatIds ?? [];
     const request = { buyer: userId, seat: Number(seatIds[0]), key: randomUUID() };
-    const orderId = await driver.order(request, 1000 * job.settings.patience, !isCrowd, onCall);
+    const orderId = await driver.order(request, patienceMs, !isCrowd, onCall);
     const tookMs = clock.monotonic() - scheduledAt;
     if (orderId === null) {
       tally.responded({ type: 'refused', code: 'SEAT_TAKEN' }, tookMs);
       return null;
     }
     tally.responded({ type: typeof orderId === 'string' ? 'accepted' : 'unknown' }, tookMs);
-    if (typeof orderId !== 'string') return { why: orderId.problem, lastFailure: orderId.response };
+    if (typeof orderId !== 'string') return { why: orderId.problem, lastFailure: orderId };
     const times = { orderedAt: now() - tookMs, acceptedAt: now() };
     const order = { orderId, userId, ...times, seatIds, statusUrl: '', idempotencyKey: request.key };
     onAccepted(order);
-    const again = !isCrowd && index % SPECIAL_EVERY === 2 && (await driver.order(request, 0, false, onCall));
+    if (isCrowd || index % SPECIAL_EVERY !== 2) return null;
+    // This buyer acts as if the response had been lost, and so fails unless the repeated request gets an id.
+    const again = await driver.order(request, patienceMs, true, onCall);
     if (typeof again === 'string' && again !== orderId) onAccepted({ ...order, orderId: again, isOfRepeat: true });
-    return null;
+    return again === null || typeof again === 'string' ? null : { why: again.problem, lastFailure: again };
   }
   return { visit };
 }

@@ -1,8 +1,8 @@
 /** Connects the buyers of `seatlog load` to a service of your own. It is the default export of a module. */
 export interface Driver {
   /**
-   * Sends one request. Returns the id of the order if the service has accepted it, and null if the seat is taken. Throws
-   * for any other response. The buyer then repeats the request with the same key.
+   * Sends one request. Returns the id of the order (at most 1,000 characters) if the service has accepted it, and null if
+   * the seat is taken. Throws for any other response. The buyer then repeats the request with the same key.
    */
   order(request: OrderRequest): Promise<string | number | null>;
   /** Sends one request. An order that the service does not know yet is `PENDING`. Throws if the service cannot tell. */

@@ -22,7 +22,7 @@ function createMethods(emit: GeneratorPorts['emit']) {
     // The others need a job with a driver.
     order: (...order: Parameters<DriverCalls['order']>) => driver().order(...order),
     status: (id: string) => driver().status(id),
-    uncertainSeats: () => driver().uncertainSeats,
+    unanswered: () => driver().claims.unanswered,
   };
 }
 

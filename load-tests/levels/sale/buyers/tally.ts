@@ -3,16 +3,18 @@ import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts
 import type { Counts, Latency, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
 import type { FailedBuyer, Visits } from '../outcomes/buyer-outcomes.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
-import { explain, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../outcomes/failures.ts';
+import { explain, type Failed, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../outcomes/failures.ts';
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
 const OWN_REASONS: ReadonlySet<string> = new Set([GAVE_UP.seats, GAVE_UP.cards]);
 
+type Ending = ApiResponse | NoResponse | Failed;
+
 /** Why a buyer gave up, and the last of their requests that failed. */
 export interface GaveUp {
   readonly why: string;
-  readonly lastFailure: ApiResponse | NoResponse | undefined;
+  readonly lastFailure: Ending | undefined;
 }
 
 export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans'>;
@@ -32,6 +34,12 @@ export interface TallyResult extends Visits {
 function add(numbers: Map<string, number>, name: string, count = 1): void {
   numbers.set(name, (numbers.get(name) ?? 0) + count);
 }
+
+const isFailed = (ending: Ending | undefined): ending is Failed => ending !== undefined && 'cause' in ending;
+const lacksResponse = (ending: Ending | undefined): boolean =>
+  isFailed(ending) ? !ending.hasResponse : ending?.status === null;
+const codeOf = (ending: Ending, queues = false): string | null =>
+  isFailed(ending) ? ending.cause.reason : reasonOf(ending, queues);
 
 /** Counts the arrivals and responses of one period of load. */
 export class Tally {
@@ -62,9 +70,9 @@ export class Tally {
   }
 
   /** Call it for every request, including retries. Without a response, it has succeeded. Returns whether it has failed. */
-  request(response?: ApiResponse | NoResponse, queues = false): boolean {
+  request(response?: Ending, queues = false): boolean {
     this.count('requests');
-    const reason = response && reasonOf(response, queues);
+    const reason = response && codeOf(response, queues);
     if (reason) this.#failed(reason, response);
     return Boolean(reason);
   }
@@ -90,7 +98,7 @@ export class Tally {
   /** Call it once for each buyer who has started. A failure has a reason of `GAVE_UP`, or else that of the last request. */
   ended(buyer: Omit<FailedBuyer, 'reason'>, gaveUp: GaveUp | null, tookMs: number): void {
     const hasOrder = this.#withOrder.delete(buyer.userId);
-    if (gaveUp?.lastFailure?.status !== null) this.#toAnswer.record(tookMs);
+    if (!lacksResponse(gaveUp?.lastFailure)) this.#toAnswer.record(tookMs);
     if (gaveUp !== null && (!OWN_REASONS.has(gaveUp.why) || gaveUp.lastFailure !== undefined))
       this.#failedBuyers.push({ ...buyer, reason: this.#reasonOfBuyer(gaveUp) });
     else if (!hasOrder) this.#turnedAway += 1;
@@ -129,15 +137,15 @@ export class Tally {
 
   #reasonOfBuyer({ why, lastFailure }: GaveUp): string {
     if (why === GAVE_UP.payment) return this.#failed(PAYMENT_UNDECIDED);
-    const code = lastFailure && reasonOf(lastFailure);
+    const code = lastFailure && codeOf(lastFailure);
     // A buyer also leaves the queue if its requests keep failing.
     if (why === GAVE_UP.again || !code) return this.#explained(why);
-    if (lastFailure.status === null) this.count('noResponseBuyers');
+    if (lacksResponse(lastFailure)) this.count('noResponseBuyers');
     return this.#explained(code, lastFailure);
   }
 
   /** Counts a failed request, and returns its reason. */
-  #failed(code: string, response?: ApiResponse | NoResponse): string {
+  #failed(code: string, response?: Ending): string {
     const reason = this.#explained(code, response);
     add(this.#failures, reason);
     add(this.#ofSecond.failures, reason);
@@ -145,9 +153,11 @@ export class Tally {
   }
 
   /** Returns the reason under which a code is counted. Its first response explains it. */
-  #explained(code: string, response?: ApiResponse | NoResponse): string {
+  #explained(code: string, response?: Ending): string {
     const reason = this.#explanations.has(code) || this.#explanations.size < MAX_CODES ? code : 'others';
-    this.#explanations.getOrInsertComputed(reason, () => explain(reason, response));
+    this.#explanations.getOrInsertComputed(reason, () =>
+      isFailed(response) ? response.cause.explanation : explain(reason, response),
+    );
     return reason;
   }
 }

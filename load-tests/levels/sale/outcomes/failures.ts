@@ -14,7 +14,6 @@ const MAX_DETAIL_LENGTH = 200;
 
 export const NOT_SENT = 'NOT_SENT';
 export const REJECTED = 'REJECTED';
-export const DRIVER_ERROR = 'DRIVER_ERROR';
 export const GENERATOR_LIMIT = 'GENERATOR_LIMIT';
 /** The last request of a buyer who gave up while the bank was still working. The shop may accept the order later. */
 export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
@@ -22,6 +21,29 @@ export const PAYMENT_UNDECIDED = 'PAYMENT_UNDECIDED';
 const PAYMENT_FAILED = 'PAYMENT_FAILED';
 /** The machine of the generator could not open the connection, so the shop never saw it. */
 const LOCAL_ERRORS = new Set(['EADDRNOTAVAIL', 'EADDRINUSE', 'EMFILE', 'ENFILE', 'ENOBUFS']);
+
+/** A request whose sender knows why it has failed. */
+export interface Failed {
+  readonly type: 'failed';
+  /** The requests with the same cause are counted together. */
+  readonly cause: Omit<Failure, 'count'>;
+  /** A clause about this very request. */
+  readonly problem: string;
+  readonly hasResponse: boolean;
+}
+
+/** The cases in which a driver says that a seat is taken, and the test knows better. */
+export const WRONG_REFUSALS = {
+  free: { reason: 'FREE_SEAT_REFUSED', explanation: 'the service refused a seat that no other buyer of the test had' },
+  retry: {
+    reason: 'RETRY_REFUSED',
+    explanation: 'the service refused the retry of a failed request, although no other buyer of the test had the seat',
+  },
+  repeat: {
+    reason: 'REPEAT_REFUSED',
+    explanation: 'the service refused a repeated request, instead of returning the order that its key already had',
+  },
+} as const;
 
 /** `server` replaces the usual name of what the request was sent to. */
 const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
@@ -68,7 +90,6 @@ export function explain(reason: string, response?: ApiResponse | NoResponse, ser
   if (response?.status === null) return `the connection failed (${response.reason})`;
   if (response === undefined) return reason === 'OVERLOADED' ? overloaded : reason;
   const detail = response.body['detail'];
-  if (reason === DRIVER_ERROR) return String(detail);
   const text = typeof detail === 'string' ? `"${detail.slice(0, MAX_DETAIL_LENGTH)}"` : `status ${response.status}`;
   return reason === 'OVERLOADED' ? `${overloaded}: ${text}` : `${server ?? 'the shop'} responded with ${text}`;
 }

@@ -48,7 +48,7 @@ async function start({
   const endpoints = { brokers: broker.address, databaseUrl: '', redisUrl: '' };
   const servers = { processes: new Map(), cluster: null, endpoints, async [Symbol.asyncDispose]() {} };
   const stack = service ? new ServiceStack(context, settings, service, servers, await freePort()) : null;
-  const options = { context, settings, seed: 1, generator: startGenerator() };
+  const options = { context, settings, seed: 1, generator: startGenerator(false, true) };
   await using trial = new ServiceTrial(options, stack, new StartSteps(context, 1000));
   return await trial.open().catch((error: unknown) => (error instanceof SetUpError ? error.message : error));
 }
@@ -62,6 +62,14 @@ it.concurrent.each([
     /for the driver to load/,
   ],
   ['returns no id', '=> key', '=> ({ key })', /order\(\) returned \{ key: .* Return the id/],
+  ['returns a huge id', '=> key', '=> key.repeat(100)', /order\(\) returned '.*an id of at most 1000 characters/],
+  ['refuses a free seat', '=> key', '=> null', /trial order failed, because the service refused a seat that no other/],
+  [
+    'leaves a rejection unhandled',
+    '=> key',
+    "=> new Promise(() => void Promise.reject('forgotten'))",
+    /^The process of the driver has ended \(code 1\)/,
+  ],
   ['throws', '=> key', "=> { throw new Error('status 404') }", /trial order failed, .* order\(\) threw "status 404"/],
   ['hangs', '=> key', '=> new Promise(() => {})', /order\(\) did not return within 1 s/],
   ['hangs in its status', "'CONFIRMED'", 'new Promise(() => {})', /trial order .*, but status\(\) did not return/],
@@ -105,6 +113,15 @@ it.concurrent('L30 refuses a topic or a group that the service does not use', as
     expect.stringContaining('mails has no record'),
     expect.stringContaining('there is no group workers'),
   ]);
+});
+
+it.concurrent('loads a driver that was compiled to CommonJS', async () => {
+  const folder = newFolder();
+  writeFileSync(
+    join(folder, 'compiled.cjs'),
+    DRIVER.replace('export default', 'exports.__esModule = true; exports.default ='),
+  );
+  expect(await start({ folder, driver: "export { default } from './compiled.cjs';" })).toBeUndefined();
 });
 
 it.concurrent('L30 waits beyond the limit for a command that is working', async () => {

@@ -120,9 +120,14 @@ export class ServiceTrial extends SaleTrial {
 
   /** A service without a filter accepts every competitor, and turns the losers away later. */
   async #decisionsOf(orders: readonly SeenOrder[]): Promise<Decisions> {
-    const taken = await Promise.race([this.generator.call('uncertainSeats'), this.#mistake.promise]);
-    for (const { status, seatIds } of orders) if (status !== 'REJECTED') taken.add(Number(seatIds[0]));
-    return decisionsOf(orders, ({ seatIds }) => taken.has(Number(seatIds[0])));
+    const unanswered = await Promise.race([this.generator.call('unanswered'), this.#mistake.promise]);
+    const kept = orders.flatMap(({ status, userId, seatIds }) =>
+      status === 'REJECTED' ? [] : { buyer: userId, seat: Number(seatIds[0]) },
+    );
+    const holders = Map.groupBy([...unanswered, ...kept], ({ seat }) => seat);
+    return decisionsOf(orders, ({ userId, seatIds }) =>
+      (holders.get(Number(seatIds[0])) ?? []).some(({ buyer }) => buyer !== userId),
+    );
   }
 
   #settle(signal: AbortSignal): Promise<boolean> {
@@ -211,8 +216,7 @@ export class ServiceTrial extends SaleTrial {
       throw new Error(`${what} failed, because ${id.problem}.`);
     };
     const id = await place(buyer, 'The trial order');
-    if (id === null)
-      throw new Error(`The driver's order() returned null for the trial order. Seat ${seat} must be free.`);
+    if (id === null) throw new Error(`Seat ${seat} must be free.`);
     let problem = 'status() did not return';
     const confirm = async (): Promise<void> => {
       for (; ; await systemSleep(POLL_MS, this.context.signal)) {
