@@ -127,6 +127,8 @@ export interface Measurement {
   readonly verdict: Verdict;
   /** Failed checks that the verdict has no name for, such as replicas that differ. Each one fails the run. */
   readonly violations: readonly string[];
+  /** Sentences that say what the check of a user's own service could not see. */
+  readonly unchecked?: readonly string[];
   /** Whether the system could not keep up with the rate. */
   readonly saturated?: boolean;
   /** Of a sale: the cores that each process used in its busiest seconds. */
