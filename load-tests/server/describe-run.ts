@@ -29,7 +29,7 @@ export function describePlan(plan: Plan): LabPlan {
 export function describeRun(folder: RunFolder, state: RunState): LabRun {
   const plan = folder.plan();
   const events = folder.events();
-  const current = folder.questions().findLast((question) => question.events().length > 0) ?? folder;
+  const current = folder.questions().findLast((question) => question.events().some(isBeginning)) ?? folder;
   const hasFailed = state === 'failed' || (state === 'interrupted' && events.at(-1)?.type !== 'ended');
   const messages = [...events.map(messageOf), hasFailed ? errorOutputOf(folder) : ''].filter(
     (message) => message !== '',
@@ -39,13 +39,16 @@ export function describeRun(folder: RunFolder, state: RunState): LabRun {
     state,
     level: plan.level,
     finishedAttempts: events.filter(({ type }) => type === 'attempt-ended').length,
-    attempt: latestAttempt(current.plan(), current.events()),
+    attempt: latestAttempt(current.plan(), events),
     messages: messages.slice(-MAX_MESSAGES),
   };
 }
 
+const isBeginning = (event: LabEvent) => event.type === 'attempt-began';
+
+/** In a study, `plan` is that of the attempt's question. */
 function latestAttempt(plan: Plan, events: readonly LabEvent[]): LabRun['attempt'] {
-  const began = events.findLast((event) => event.type === 'attempt-began');
+  const began = events.findLast(isBeginning);
   const cell = plan.cells.find((one) => one.cell === began?.cell);
   if (began === undefined || cell === undefined) return null;
   return {

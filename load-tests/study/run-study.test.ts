@@ -15,6 +15,7 @@ import { studyJunit, terminalStudyReport } from '../report/load/study-formats.ts
 import { compareStudies } from '../report/load/study-gate.ts';
 import { studyResultOf } from '../report/load/study-result.ts';
 import { renderReport, reportFormats } from '../report/render-report.ts';
+import { describeRun } from '../server/describe-run.ts';
 import { planStudy } from './plan-study.ts';
 import { parseStudy } from './study-file.ts';
 
@@ -72,6 +73,15 @@ it('a study has one folder and one report, which includes the file that repeats 
 
 it.each([STUDY, STUDY.replace(/questions:.*/s, 'repeats: 3')])('a run draws its report once: %#', async (text) => {
   expect(await run(text, () => 5)).toMatchObject({ code: 0, reports: 1 });
+});
+
+it('the progress of a study counts the attempts and the time of all its questions', async () => {
+  const { folder } = await run(STUDY, () => 5);
+  const began = folder.events().filter((event) => event.type === 'attempt-began');
+  expect(began.map(({ number, attempts }) => `${number} of ${attempts}`)).toEqual(['1 of 3', '2 of 3', '3 of 3']);
+  expect(folder.events().flatMap((event) => (event.type === 'attempt-ended' ? event.number : []))).toEqual([1, 2, 3]);
+  expect(began[1]?.etaSeconds).toBeGreaterThan(folder.questions()[1]!.plan().estimatedSeconds);
+  expect(describeRun(folder, 'running')).toMatchObject({ finishedAttempts: 3, attempt: { number: 3, of: 3 } });
 });
 
 it('a study keeps the machine between its questions, and releases it at its end', async () => {

@@ -14,6 +14,12 @@ export function cellText(cell: string): string {
     .trim();
 }
 
+/** The first line of each test of a study. */
+export function testText({ number, attempts, etaSeconds, cell }: Extract<LabEvent, { type: 'attempt-began' }>): string {
+  const settings = cell === 'all' ? '' : `: ${cellText(cell)}`;
+  return `test ${number} of ${attempts}, about ${formatDuration(etaSeconds)} left${settings}`;
+}
+
 export const joined = (parts: readonly (string | false)[]): string => parts.filter((part) => part !== false).join('  ');
 
 export function secondText({

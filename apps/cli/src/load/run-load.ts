@@ -24,7 +24,7 @@ import type { Context } from '../context.ts';
 import { checkOpenFiles, clearJunitFile } from './load-checks.ts';
 import { printResultAfter } from './print-result.ts';
 import { planCommand, sizeText } from './plan-command.ts';
-import { cellText, secondText } from './progress-text.ts';
+import { secondText, testText } from './progress-text.ts';
 import { accessTo } from './shop-access.ts';
 
 /** Progress goes to stderr, so that stdout begins with the answer. */
@@ -52,7 +52,7 @@ export async function runLoad(
   const folder = RunFolder.create(plan, options.results, questions);
   const onEvent = (event: LabEvent): void => {
     if (options.json) context.print(`${JSON.stringify(event)}\n`);
-    else if (event.type === 'attempt-began' && event.cell !== 'all') context.note(`measuring ${cellText(event.cell)}`);
+    else if (event.type === 'attempt-began' && event.attempts > 1) context.note(testText(event));
     else if (event.type === 'second') context.note(secondText(event));
     else if (event.type === 'progress' || event.type === 'fault') context.note(event.message.trim());
   };
