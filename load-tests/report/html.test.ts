@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { parseThreshold } from '../engine/plan/load-plan.ts';
 import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
 import { NEVER_MS } from '../engine/statistics/numbers.ts';
-import { syntheticList } from '../engine/testing/synthetic-run.ts';
+import { syntheticList, withLatency } from '../engine/testing/synthetic-run.ts';
 import { htmlLoadReport, htmlStudyReport } from './html.ts';
 import { loadResultOf } from './load/result.ts';
 
@@ -35,6 +36,28 @@ it('L8 begins with the time to the ticket, whose file names each value, the limi
   expect(markup.indexOf('Time to the ticket')).toBeLessThan(markup.indexOf('<table'));
   expect(textOf(markup)).toMatch(/3 to 4 s. 1 worker .: 7 s, 7 failed, 2 lost. 2 workers .: 3 sLeader killed/);
   expect(markup.match(/⚠|NaN|undefined|Infinity|<script/g)).toBeNull();
+});
+
+it.each([
+  ['p50Ms<100ms', 'p50 to the response', /below 100 ms.*1 worker ✗: 160 ms.*2 workers ✓: 80 ms/],
+  ['busiestPartitionShare<40%', 'Busiest partition share', /1 worker ✗: 60 %.*2 workers ✓: 30 %/],
+  ['confirmP50Ms<1s', 'p50 to the ticket', /1 worker ✗: never.*2 workers ✓: 500 ms/],
+])('L8 begins with the figure that decided, which is that of %s', (limit, title, text) => {
+  const run = listOf([1, 2], (workers) => ({
+    ...saleOf(workers),
+    ...withLatency(160 / workers),
+    figures: { confirmP99Ms: 900, confirmP50Ms: workers === 1 ? NEVER_MS : 500, busiestPartitionShare: 0.6 / workers },
+  }));
+  const load = { thresholds: ['confirmP99Ms<2s', limit].map(parseThreshold), settleMs: 0 };
+  const { charts: [first, second] = [] } = htmlLoadReport(loadResultOf({ ...run, plan: { ...run.plan, load } }));
+  expect([first?.title, second?.title]).toEqual([title, 'Time to the ticket']);
+  expect(textOf(first?.svg)).toMatch(text);
+  expect(first?.svg).not.toContain('NaN');
+});
+
+it('tells apart the rows of failed buyers of two values', () => {
+  const { charts: [first] = [] } = htmlLoadReport(loadResultOf(listOf([1, 2], () => saleOf(1))));
+  expect(first?.svg.match(/(?<=>). failed/g)).toEqual(['● failed', '■ failed']);
 });
 
 it('draws a list that was interrupted after its first test', () => {

@@ -3,10 +3,10 @@ import type { RunSummary } from '../engine/statistics/summarize-run.ts';
 import { intervalChart, labCharts } from './lab/charts.ts';
 import { type Comparison, comparisonReport } from './lab/compare-runs.ts';
 import { labReport } from './lab/sections.ts';
-import { chartsOfTest, type Scope, stageCharts, ticketChart } from './load/charts.ts';
-import { type LoadResult, markOf } from './load/result.ts';
+import { chartsOfTest, mainCharts, type Scope, stageCharts } from './load/charts.ts';
+import type { LoadResult } from './load/result.ts';
 import { loadReport, testSections } from './load/sections.ts';
-import type { QuestionResult, StudyResult } from './load/study-result.ts';
+import { markOfQuestion, markOfStudy, type QuestionResult, type StudyResult } from './load/study-result.ts';
 import type { TestResult } from './load/test-result.ts';
 import {
   type Content,
@@ -27,6 +27,7 @@ const MAX_ROWS = 120;
 
 const BADGES = {
   '✓': html`<b class="badge good">✓ Passed</b>`,
+  '→': html`<b class="badge quiet">→ Depends on the value</b>`,
   '!': html`<b class="badge warn">! Needs attention</b>`,
   '✗': html`<b class="badge damage">✗ Failed</b>`,
 };
@@ -35,10 +36,14 @@ const prose = (text: string): Content => withCode(unbrokenUnits(text));
 const subtitle = (kind: string, createdAt: string): string =>
   `${kind} · ${createdAt.slice(0, 16).replace('T', ' ')} UTC`;
 
-/** Returns the first sentence of the headline, the rest of it, and the remaining verdict. */
-function verdictOf({ verdict: [headline = '', ...others] }: Pick<Report, 'verdict'>): Content[] {
+type Answer = Pick<Report, 'verdict'> & { readonly disturbances?: readonly string[] };
+
+/** Returns the first sentence of the headline, the rest of it, the remaining verdict, and the disturbances. */
+function verdictOf({ verdict: [headline = '', ...others], disturbances = [] }: Answer): Content[] {
   const [first = '', ...rest] = headline.split(/(?<=\.) /);
-  return [prose(first), prose(rest.join(' ')), list(others.filter(Boolean).map(unbrokenUnits))];
+  const remaining = others.filter((text) => text !== '' && !disturbances.includes(text));
+  const warning = disturbances.length > 0 && html`<p class="warn">${prose(disturbances.join(' '))}</p>`;
+  return [prose(first), prose(rest.join(' ')), list(remaining.map(unbrokenUnits)), warning];
 }
 
 export function htmlLabReport(summary: RunSummary): Markup {
@@ -67,60 +72,68 @@ export function htmlComparison(comparison: Comparison): Markup {
 export function htmlLoadReport(result: LoadResult): Markup {
   const { name, question, createdAt } = result;
   const report = loadReport(result, MAX_ROWS);
-  return page(question ?? name, subtitle('Load test', createdAt), answerOf(report, ticketChart(result, [])), [
-    detailsOf(result, report, []),
+  const [first, ...others] = mainCharts(result, []);
+  return page(question ?? name, subtitle('Load test', createdAt), answerOf(report, first), [
+    detailsOf(result, report, others, []),
     repetition(report),
   ]);
 }
 
 export function htmlStudyReport(study: StudyResult): Markup {
   const { question, questions, createdAt } = study;
-  const marks = questions.map(({ result }) => (result ? markOf(result) : '!'));
-  const mark = marks.includes('✗') ? '✗' : marks.includes('!') || !study.ok ? '!' : '✓';
-  const overview = html`<p class="badges">${BADGES[mark]}</p><h1>${question}</h1><div class="answers">${questions.map(summaryOf)}</div>`;
+  const [first, rest, others, warning] = verdictOf(study);
+  const overview = html`<p class="badges">${BADGES[markOfStudy(study)]}</p><p class="question">${question}</p>
+    <h1>${first}</h1><p class="lead">${rest}</p>${warning}<div class="quiet">${others}</div><div class="answers">${questions.map(summaryOf)}</div>`;
   const chapters = questions.map(({ name, question: asked, result }) => {
     if (result === null) return null;
     const report = loadReport(result, MAX_ROWS);
-    return html`<article id="${name}">${answerOf(report, ticketChart(result, [name]), asked)}
-      <div class="sections">${detailsOf(result, report, [name])}</div></article>`;
+    const [chart, ...others] = mainCharts(result, [name]);
+    return html`<article id="${name}">${answerOf(report, chart, asked)}
+      <div class="sections">${detailsOf(result, report, others, [name])}</div></article>`;
   });
   return page(question, subtitle('Study', createdAt), overview, [chapters, repetition(study)]);
 }
 
-function summaryOf({ name, question, result }: QuestionResult): Markup {
+function summaryOf(one: QuestionResult, index: number): Markup {
+  const { name, result } = one;
+  const question = `${index + 1}. ${one.question}`;
   if (result === null) return html`<div><h2>${question}</h2><p>The study has not reached this question.</p></div>`;
   const [first, rest] = verdictOf(result);
-  return html`<div><h2><a href="#${name}">${question}</a></h2><p>${BADGES[markOf(result)]} <b>${first}</b> ${rest}</p>${ticketChart(result, [name])}</div>`;
+  // The study says once that it was disturbed.
+  const mark = markOfQuestion({ ...one, result: { ...result, disturbances: [] } });
+  return html`<div><h2><a href="#${name}">${question}</a></h2><p>${mark !== '→' && BADGES[mark]} <b>${first}</b> ${rest}</p>${mainCharts(result, [name])[0]}</div>`;
 }
 
 /** `chapter` is the heading of a question in a study. */
-function answerOf(report: Report, chart: Content, chapter?: string): Markup {
-  const [first, rest, others] = verdictOf(report);
+function answerOf(report: Report & Answer, chart: Content, chapter?: string): Markup {
+  const [first, rest, others, warning] = verdictOf(report);
   const heading =
     chapter === undefined
       ? html`${report.question !== null && html`<p class="question">${report.question}</p>`}<h1>${first}</h1>`
       : html`<h2>${chapter}</h2><p class="lead"><b>${first}</b></p>`;
-  return html`<div class="answer"><div><p class="badges">${BADGES[report.mark]}</p>${heading}<p class="lead">${rest}</p></div>
+  return html`<div class="answer"><div><p class="badges">${BADGES[report.mark]}</p>${heading}<p class="lead">${rest}</p>${warning}</div>
     ${chart}<div class="quiet">${others}</div></div>`;
 }
 
-function detailsOf(result: LoadResult, report: Report, scope: Scope): Content {
+function detailsOf(result: LoadResult, report: Report, charts: readonly Content[], scope: Scope): Content {
   const { comparison, tests } = result;
+  const further = charts.some(Boolean) && panels(charts);
   if (comparison === null)
-    return [tablesOf(report.sections, chartsOfTest(result, scope), stageCharts(result, scope)), conditionsOf(report)];
-  const ordered = comparison.values.flatMap(({ value }) => tests.filter((test) => test.value === value));
-  return [
-    tablesOf(report.sections),
-    html`<div>${ordered.map((test) => foldedTest(test, scope))}</div>`,
-    conditionsOf(report),
-  ];
+    return [
+      tablesOf(report.sections, [further, chartsOfTest(result, scope)], stageCharts(result, scope)),
+      conditionsOf(report),
+    ];
+  const folded = comparison.values.flatMap(({ value, label }) =>
+    tests.filter((test) => test.value === value).map((test) => foldedTest(test, label, scope)),
+  );
+  return [tablesOf(report.sections, further), html`<div>${folded}</div>`, conditionsOf(report)];
 }
 
-function foldedTest(test: TestResult, outer: Scope): Markup {
+function foldedTest(test: TestResult, label: string, outer: Scope): Markup {
   const { value, repeat, verdict } = test;
-  const name = `${value}${repeat > 1 ? `, test ${repeat}` : ''}`;
-  const scope = [...outer, name.replaceAll('--', '')];
-  return html`<details><summary>The test with ${name}</summary><p class="lead">${prose(verdict.join(' '))}</p>
+  const number = repeat > 1 ? `, test ${repeat}` : '';
+  const scope = [...outer, `${value?.replaceAll('--', '')}${number}`];
+  return html`<details><summary>The test with ${label}${number}</summary><p class="lead">${prose(verdict.join(' '))}</p>
     <div class="sections">${tablesOf(testSections(test, MAX_ROWS), chartsOfTest(test, scope), stageCharts(test, scope))}</div></details>`;
 }
 

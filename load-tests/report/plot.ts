@@ -27,8 +27,10 @@ const shapeOf = (index: number): number => (index + Math.floor(index / MAX_SERIE
 
 const symbol = (index: number): (typeof SYMBOLS)[number] => SYMBOLS[shapeOf(index)] ?? 'circle';
 
+export const glyphText = (index: number): string => GLYPHS[shapeOf(index)] ?? '';
+
 export const glyph = (index: number): Markup =>
-  html`<i aria-hidden="true" style="color:${colour(index)}">${GLYPHS[shapeOf(index)]}</i>`;
+  html`<i aria-hidden="true" style="color:${colour(index)}">${glyphText(index)}</i>`;
 
 /** A line has a gap where y is NaN. */
 type Point = readonly [x: number, y: number];
@@ -89,7 +91,7 @@ function svgFile(title: string, names: readonly string[], note: string, markup: 
     ...wrapped(title).map((line) => html`<tspan font-weight="bold">${line}</tspan>`),
     ...wrapped(note),
     ...names.map(
-      (name, index) => html`<tspan fill="${colour(index)}">${GLYPHS[shapeOf(index)]}</tspan> ${terminalText(name)}`,
+      (name, index) => html`<tspan fill="${colour(index)}">${glyphText(index)}</tspan> ${terminalText(name)}`,
     ),
   ].map((text, line) => html`<text y="${LINE_HEIGHT * (line + 0.5)}">${text}</text>`);
   const top = LINE_HEIGHT * texts.length;

@@ -19,8 +19,8 @@ export interface Section {
 }
 
 export interface Report {
-  /** `!` is neither a clear pass nor a failure. */
-  readonly mark: '✓' | '!' | '✗';
+  /** `!` is neither a clear pass nor a failure. `→` points to the values of a list that passed, if others did not. */
+  readonly mark: '✓' | '→' | '!' | '✗';
   readonly question: string | null;
   /** The first element is the headline. */
   readonly verdict: readonly string[];

@@ -3,7 +3,7 @@ import * as Plot from '@observablehq/plot';
 import { sum } from '../engine/statistics/sum.ts';
 import { formatMs, formatNumber } from './labels.ts';
 import { html, type Markup } from './markup.ts';
-import { colour, figure, formatTick, glyph, legend, lines, plot, WIDTH } from './plot.ts';
+import { colour, figure, formatTick, glyph, glyphText, legend, lines, plot, WIDTH } from './plot.ts';
 import type { Second, TestResult } from './load/test-result.ts';
 
 const MAX_MOMENTS = 120;
@@ -98,8 +98,10 @@ function pictureOf(chart: TimeChart, series: readonly Series[], end: number, siz
     ...crosses.flatMap(({ label, index, counts }, row) => {
       const dy = above(labels.length + row);
       const seconds = counts.flatMap((count, moment) => (count > 0 ? middleOf(moment) : []));
+      // Several lines can each have such a row, so its label is like the line's entry in the legend.
+      const [text, fill] = series.length > 1 ? [`${glyphText(index)} ${label}`, colour(index)] : [label, BAD];
       return [
-        Plot.text([label], { frameAnchor: 'top-left', textAnchor: 'end', dx: -7, dy, fill: BAD, fontWeight: 700 }),
+        Plot.text([text], { frameAnchor: 'top-left', textAnchor: 'end', dx: -2, dy, fill, fontWeight: 700 }),
         Plot.dotX(seconds, { frameAnchor: 'top', dy: dy + 4, symbol: 'times', r: 3, stroke: colour(index) }),
       ];
     }),

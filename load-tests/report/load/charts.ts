@@ -1,20 +1,28 @@
 /** The charts of a load test. */
 import * as Plot from '@observablehq/plot';
+import type { ThresholdResult } from '../../engine/run-folder/attempt.ts';
 import { NEVER_MS } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
-import { formatMs } from '../labels.ts';
+import { formatMs, formatValue } from '../labels.ts';
 import { type Content, html, section } from '../markup.ts';
 import { colour, figure, panels, plot } from '../plot.ts';
+import { barChart } from './bar-chart.ts';
+import { shownTest } from './comparison.ts';
+import { decidingLimit } from './deciding-limit.ts';
 import { waterfalls } from './stages.ts';
 import type { LoadResult } from './result.ts';
 import type { Second, TestResult } from './test-result.ts';
+import { foundText, requirementText } from './verdict.ts';
 import { type Line, type Reader, timeChart } from '../time-chart.ts';
 
 /** Names the question and the test of a chart, because their files share a folder. */
 export type Scope = readonly string[];
 
 const TICKET_LIMIT = /^confirm(P\d+|Max)Ms$/;
+/** What the chart of the tickets shows of a single test: by its line, its gaps or its crosses. */
+const IN_TICKET_CHART = /^(confirm(P\d+|Max)Ms|noTicketMs|stallMs|failedBuyer(s|Share)|lost)$/;
 const BAR_HEIGHT = 18;
+const LETTER_WIDTH = 6.8;
 
 const failedRequests: Reader = ({ failures }) => failures && sum(Object.values(failures));
 const WITHOUT_TICKET = {
@@ -26,17 +34,64 @@ const WITHOUT_TICKET = {
 const timeToTicket: Reader = ({ ticketP99Ms, longestTicketMs, longestMs }) =>
   ticketP99Ms === undefined ? longestMs : ticketP99Ms === NEVER_MS ? longestTicketMs : ticketP99Ms;
 
-/** One line for each value of a list, or else for each test. */
-export function ticketChart(result: LoadResult, scope: Scope): Content {
-  const { comparison } = result;
-  const tests = result.tests.length > 0 ? result.tests : [result];
-  const shown = comparison
-    ? comparison.values.flatMap(({ value, repeat, label, met }) =>
-        tests
-          .filter((test) => test.value === value && test.repeat === repeat)
-          .map((test) => ({ test, name: `${label} ${met ? '✓' : '✗'}` })),
-      )
-    : tests.map((test) => ({ test, name: tests.length > 1 ? `test ${test.repeat}` : 'buyers' }));
+interface Shown {
+  readonly name: string;
+  readonly test: TestResult;
+}
+
+/** One test for each value of a list, or else each test. */
+function shownOf(result: LoadResult): Shown[] {
+  const { comparison, tests } = result;
+  if (comparison)
+    return comparison.values.map((row) => ({
+      test: shownTest(tests, row) ?? result,
+      name: `${row.label} ${row.met ? '✓' : '✗'}`,
+    }));
+  return tests.length > 0
+    ? tests.map((test) => ({ test, name: `test ${test.repeat}` }))
+    : [{ test: result, name: 'buyers' }];
+}
+
+/** The first one shows the figure that has decided. The others are for the details. */
+export function mainCharts(result: LoadResult, scope: Scope): Content[] {
+  const { comparison, rehearsal, steps } = result;
+  const shown = shownOf(result);
+  const limits = steps.length > 0 ? [] : decidingLimit(shown.map(({ test }) => test));
+  const name = limits.find(Boolean)?.name;
+  const tickets = ticketChart(shown, scope, comparison !== null);
+  if (name === 'confirmP99Ms' || (name !== undefined && comparison === null && IN_TICKET_CHART.test(name)))
+    return [tickets ?? limitChart(name, shown, limits, scope)];
+  // The time to the ticket of a fan includes the page, which the seconds of a test do not know.
+  const others = rehearsal ? [] : [tickets];
+  if (name !== undefined) return [limitChart(name, shown, limits, scope), ...others];
+  if (comparison && steps.length > 0) return [heldRateChart(shown, scope), ...others];
+  return rehearsal && comparison === null ? secondCharts(result, scope).slice(0, 1) : others;
+}
+
+function limitChart(
+  figureName: string,
+  shown: readonly Shown[],
+  limits: readonly (ThresholdResult | undefined)[],
+  scope: Scope,
+): Content {
+  const bars = shown.flatMap(({ name }, index) => {
+    const one = limits[index];
+    const text = one && `${shown.length > 1 ? `${name}: ` : ''}${foundText(one)}`;
+    return one && text ? { ...one, text, index } : [];
+  });
+  const required = [...new Set(bars.map(requirementText))].join(', or ');
+  return barChart(figureName, bars, scope, `It must be ${required}, which the dashed line marks.`);
+}
+
+function heldRateChart(shown: readonly Shown[], scope: Scope): Content {
+  const bars = shown.map(({ name, test: { figures } }, index) => {
+    const value = figures['limitPerSecond'] ?? 0;
+    return { value, index, text: `${name}: ${formatValue('limitPerSecond', value)}` };
+  });
+  return barChart('limitPerSecond', bars, scope, '');
+}
+
+function ticketChart(shown: readonly Shown[], scope: Scope, isList: boolean): Content {
   const hasFigure = (second: Second): boolean =>
     [timeToTicket, ...Object.values(WITHOUT_TICKET)].some((read) => read(second));
   const faults = shown.flatMap(({ test }) => test.faults);
@@ -57,7 +112,7 @@ export function ticketChart(result: LoadResult, scope: Scope): Content {
     seconds.some(({ ticketP99Ms }) => ticketP99Ms !== undefined)
       ? 'The p99 of the buyers who ordered in each second.'
       : 'The longest wait of the orders that were confirmed in each second.',
-    comparison && 'A value with ✓ met all limits.',
+    isList && 'A value with ✓ met all limits.',
     seconds.some(({ failedBuyers, lostBuyers }) => failedBuyers || lostBuyers) &&
       'At a cross, buyers got no ticket. If the p99 falls on them, the line shows the slowest ticket.',
   ]
@@ -106,17 +161,20 @@ const CHARTS: readonly { title: string; isTime?: true; series: Readonly<Record<s
   { title: 'Backlog', series: { 'orders without a decision': ({ backlog }) => backlog } },
 ];
 
-export function chartsOfTest({ seconds, faults }: TestResult, scope: Scope): Content {
-  if (seconds.length < 2) return null;
-  const charts = CHARTS.flatMap(({ title, isTime = false, series }) => {
+function secondCharts({ seconds, faults }: TestResult, scope: Scope): Content[] {
+  return CHARTS.flatMap(({ title, isTime = false, series }) => {
     const lines = Object.entries(series).map(([name, read]): Line => ({ name, seconds, read }));
     return lines.some(({ read }) => seconds.some(read))
       ? timeChart({ title, scope, note: '', isTime, lines, faults })
       : [];
   });
+}
+
+export function chartsOfTest(test: TestResult, scope: Scope): Content {
+  if (test.seconds.length < 2) return null;
   const guide =
     'A line has a gap where nothing was measured. The backlog is counted once a second, so its peak can be higher.';
-  return section('Second by second', guide, panels(charts));
+  return section('Second by second', guide, panels(secondCharts(test, scope)));
 }
 
 export function stageCharts({ stages }: TestResult, scope: Scope): Content {
@@ -137,7 +195,7 @@ export function stageCharts({ stages }: TestResult, scope: Scope): Content {
         height: BAR_HEIGHT * bars.length,
         marginTop: 0,
         marginBottom: 0,
-        marginLeft: 166,
+        marginLeft: LETTER_WIDTH * Math.max(...stages.map(({ name }) => name.length)) + 8,
         marginRight: 56,
         x: { domain: [0, 1], axis: null },
         y: { type: 'band', domain: bars.map(({ name }) => name), label: null, tickFormat: String, ticks: bars.length },

@@ -3,9 +3,18 @@ import type { LoadPlan } from '../../engine/plan/load-plan.ts';
 import type { Plan } from '../../engine/plan/plan.ts';
 import type { Settings } from '../../engine/plan/settings.ts';
 import { MAX_OTHERS_SHARE, machineSigns } from '../../engine/machine/noise-signs.ts';
-import type { Attempt } from '../../engine/run-folder/attempt.ts';
+import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import { limitOf } from '../../engine/statistics/load-figures.ts';
-import { capitalize, describeMachine, formatMs, formatNumber, formatPercent, plural, simulatedIn } from '../labels.ts';
+import {
+  capitalize,
+  describeMachine,
+  formatMs,
+  formatNumber,
+  formatPercent,
+  listOf,
+  plural,
+  simulatedIn,
+} from '../labels.ts';
 
 /** A generator that is later than this no longer offers the planned arrivals. */
 const MAX_GENERATOR_DELAY_MS = 100;
@@ -38,6 +47,20 @@ export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[]
   ]);
 }
 
+/** Says how many of several tests were disturbed, and how the one on the busiest machine was. Empty if none was. */
+export function disturbancesOfAll(runs: readonly Run[]): string[] {
+  const tests = runs.flatMap(({ plan: { load }, attempts }) =>
+    attempts.map((one) => ({ share: one.machine?.othersShare ?? 0, texts: load ? disturbancesOf(load, one) : [] })),
+  );
+  const disturbed = tests.filter(({ texts }) => texts.length > 0).sort((a, b) => b.share - a.share);
+  const [worst, ...others] = disturbed;
+  if (worst === undefined || tests.length === 1) return worst?.texts ?? [];
+  const count = `${disturbed.length} of ${tests.length} tests ${others.length > 0 ? 'were' : 'was'} disturbed`;
+  return [
+    `${count}, so do not rely on the speeds. ${others.length > 0 ? 'In one of them: ' : ''}${worst.texts.join(' ')}`,
+  ];
+}
+
 export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): string[] {
   const { load, notes, seed, fingerprint } = plan;
   const simulated = simulatedIn({ plan: { ...plan, cells: [{ cell: attempt.cell, settings }] }, attempts: [attempt] });
@@ -48,6 +71,7 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
     buyersText(settings),
     shopText(load?.target, settings, attempt),
     simulated && `Simulated: ${simulated}.`,
+    providerText(settings),
     checkText(attempt, settings),
     attempt.buyers === undefined &&
       'This test did not record the outcome of each buyer, so its times count only accepted orders.',
@@ -96,6 +120,17 @@ function shopText(target: string | undefined, settings: Settings, { shop, member
   ];
   if (!isShop) return `Service: the commands of the study, which were started for ${present(parts).join(', ')}.`;
   return `Shop: a temporary one, which began with ${present(parts).join(', ')}.`;
+}
+
+function providerText(settings: Settings): string | false {
+  const { 'provider-latency': latencyMs, 'provider-p99': p99Ms, 'provider-limit': limit } = settings;
+  const parts = present([
+    latencyMs > 0 && `a latency of ${formatMs(latencyMs)}`,
+    p99Ms > 0 && `a p99 of ${formatMs(p99Ms)}`,
+    limit > 0 && `a limit of ${plural(limit, 'request')} per second`,
+    /=/.test(settings['provider-faults']) && `the faults ${settings['provider-faults']}`,
+  ]);
+  return parts.length > 0 && `Payment provider: simulated, with ${listOf(parts, 'and')}.`;
 }
 
 function checkText({ check, verdict }: Attempt, { service }: Settings): string | false {

@@ -73,7 +73,7 @@ it.each<[Partial<Attempt>, RegExp]>([
   [{ fault: { ...fault, name: 'kill-two', lostQuorum: true } }, /took the quorum of the controllers/],
   [
     { figures: { noCaptureMs: 16_000 }, timeline: [{ type: 'capture', fromMs: 0, toMs: 16_000, text: '' }] },
-    /no capture of a payment for 16 s/,
+    /From second 0, there was no capture of a payment for 16 s\.$/,
   ],
   [{ figures: { connectionLimit: 512, heldBackBuyers: 900 } }, /^0 ! .*900 of 10,000 buyers found all 512 connections/],
   [{ generatorDelayP99Ms: 100.3 }, /^0 ✓/],
@@ -101,56 +101,65 @@ it.each<[Partial<Attempt>, string[], number]>([
   expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
 });
 
-describe('the headline of a test with a fault at 10 s', () => {
-  const resultOf = (tickets: [number, number][], captures: [number, number][] = []) => {
-    const spans = (all: [number, number][]) => all.map(([from, to]) => ({ fromMs: 1000 * from, toMs: 1000 * to }));
-    const longest = (all: [number, number][]) => 1000 * Math.max(0, ...all.map(([from, to]) => to - from));
+describe('the headline of a test with a fault from 10 s to 15 s', () => {
+  /** The pauses are in seconds, as in `1-2 10-15`. */
+  const resultOf = (name: string, tickets: string, captures: string) => {
+    const spans = (text: string) =>
+      [...text.matchAll(/([\d.]+)-([\d.]+)/g)].map(([, from, to]) => ({
+        fromMs: 1000 * Number(from),
+        toMs: 1000 * Number(to),
+      }));
     const timeline = spans(captures).map((span) => ({ ...span, type: 'capture', text: '' }) as const);
-    const figures = { confirmP99Ms: 100, noTicketMs: longest(tickets), noCaptureMs: longest(captures) };
-    return loadResultOf(loadTest({ fault: { ...fault, atMs: 10_000 }, figures, ticketGaps: spans(tickets), timeline }));
+    const noTicketMs = Math.max(...spans(tickets).map(({ fromMs, toMs }) => toMs - fromMs));
+    const own = { ...fault, name, spans: [{ name, fromMs: 10_000, toMs: 15_000 }] };
+    const figures = { confirmP99Ms: 100, noTicketMs };
+    return loadResultOf(loadTest({ fault: own, figures, ticketGaps: spans(tickets), timeline }));
   };
+  const NONE = 'no unusual pause between tickets';
+  const other = (second: number, what: string): string =>
+    `From second ${second}, there was no ${what}. That does not count as a cost of the fault.`;
 
   it.each<[string, Parameters<typeof resultOf>, string, string[]]>([
+    ['a pause that it began', ['kill-leader', '9.9-15 1-2', ''], 'no ticket for 5.1 s', []],
+    ['a short one in a smooth sale', ['kill-leader', '10-10.7 1-1.2 3-3.2', ''], 'no ticket for 700 ms', []],
     [
-      'a stall that the fault began',
-      [
-        [
-          [9.9, 15],
-          [1, 2],
-        ],
-      ],
-      ': no ticket for 5.1 s.',
+      'a longer one before it',
+      ['kill-leader', '1-8 10-12', ''],
+      'no ticket for 2 s',
+      ['From second 1, there was no ticket for 7 s.'],
+    ],
+    ['only one before it', ['kill-leader', '1-8', ''], NONE, [other(1, 'ticket for 7 s')]],
+    ['only one long after it', ['kill-leader', '30-33', ''], NONE, [other(30, 'ticket for 3 s')]],
+    [
+      'one that went on',
+      ['kill-leader', '4-13', ''],
+      'no ticket for 3 s',
+      ['From second 4, there was no ticket for 9 s.'],
+    ],
+    ['the ordinary gap', ['kill-worker', '11-11.389', ''], NONE, []],
+    ['the gaps of slow batches', ['kill-worker', '11-11.9 2-2.8 5-5.8', ''], NONE, []],
+    [
+      'captures that gave way before it and after it',
+      ['kill-leader', '10-11', '2-9 10-17.29'],
+      'no ticket for 1 s',
+      [other(10, 'capture of a payment for 7.29 s')],
+    ],
+    [
+      'a paused relay',
+      ['pause:outbox-relay:5s', '11-11.2', '10-15.2'],
+      `${NONE}, and no capture of a payment for 5 s`,
       [],
     ],
     [
-      'an earlier stall',
-      [
-        [
-          [1, 8],
-          [10, 12],
-        ],
-      ],
-      ': no ticket for 2 s.',
-      ['7 s without a ticket, which began before'],
-    ],
-    ['only earlier stalls', [[[1, 8]]], '.', ['7 s without a ticket, which began before']],
-    ['a stall that went on', [[[4, 13]]], ': no ticket for 3 s.', ['9 s without a ticket, which began before']],
-    [
-      'captures that stalled before',
-      [[[10, 10.5]], [[7, 11.5]]],
-      ': no ticket for 500 ms.',
-      ['4.5 s, which began before'],
-    ],
-    [
-      'captures that stalled after',
-      [[[10, 11]], [[10, 18]]],
-      ': no ticket for 1 s, and no capture of a payment for 8 s.',
+      'a paused seat projector',
+      ['pause:seat-projector:5s', '11-11.8', ''],
+      `${NONE}, and an outage of the live seat map, which the test does not measure`,
       [],
     ],
-  ])('L8 has only the cost after the fault, with %s', (_, stalls, cost, remarks) => {
-    const [headline, ...others] = resultOf(...stalls).verdict;
-    expect(headline).toContain(`Leader killed${cost} Of`);
-    expect(others).toEqual(remarks.map((text) => expect.stringContaining(text)));
+  ])('L8 has only what the fault has cost, with %s', (_, test, cost, remarks) => {
+    const [headline, ...others] = resultOf(...test).verdict;
+    expect(headline).toContain(`: ${cost}. Of`);
+    expect(others).toEqual(remarks);
   });
 });
 
@@ -171,6 +180,16 @@ it('the headline of a rehearsal names the limits that it missed', () => {
   expect(loadResultOf(loadTest(fans({ pageP99Ms: 2100, errorFans: 151 }))).verdict[0]).toMatch(
     /^2 of \d+ limits were missed: (?=.*fans who saw an error \(151\))(?=.*p99 of loading the page \(2\.1 s\))/,
   );
+});
+
+it('a rehearsal has one time to the ticket, which is that of the fans', () => {
+  const report = terminalReport(loadTest(fans({ payToTicketP50Ms: 900, payToTicketP99Ms: 4620, confirmMaxMs: 3040 })));
+  expect(report).toContain('99 % within 4.62 s');
+  expect(report).not.toMatch(/To the ticket|3\.04 s/);
+});
+
+it('says that the peak backlog leaves out the lost orders, which the progress has counted', () => {
+  expect(terminalReport(loadTest({ ...lost, figures: { maxBacklog: 11 } }))).toMatch(/11 +orders besides the 2 lost/);
 });
 
 it('leaves out a column that no member has a figure for', () => {
@@ -268,10 +287,54 @@ describe('a list', () => {
   it('L8, L22 names the smallest value that met all limits, and passes', () => {
     const run = syntheticList({ workers: [8, 4, 6] }, ({ workers }) => slowIf(workers < 6));
     expect(verdictOf(run)).toMatch(
-      /^0 ✓ --workers 6 is the smallest value that met all limits\. Of 30,000 buyers in 3 tests.*With --workers 4: Missed: p99 to the ticket 7 s/,
+      /^0 → The smallest value that met the limits is 6 workers\..* With 4 workers: p99 to the ticket 7 s, .* Of 10,000 buyers/,
     );
     expect(junitReport(loadResultOf(run))).toContain('failures="0"');
-    expect(verdictOf(withLimits(run, 'confirmP99Ms<0.2s'))).toMatch(/^99 ✗ No value met all limits/);
+    expect(verdictOf(withLimits(run, 'confirmP99Ms<0.2s'))).toMatch(/^99 ✗ No value met the limits/);
+  });
+
+  it.each<[Parameters<typeof syntheticList>[0], RegExp, string]>([
+    [{ key: ['seat', 'event'] }, /event/, '→ Only the key "seat" met the limits.'],
+    [{ acks: ['all', '1', '0'] }, /all/, '→ Only acks=1 and acks=0 met the limits.'],
+    [{ mode: ['async', 'sync'] }, /^sync/, '→ Only writes through the log met the limits.'],
+    [{ workers: [2, 4] }, /4/, '→ Only 2 workers met the limits.'],
+    [{ workers: [2, 3], partitions: [2, 6] }, /2/, '→ Only 3 workers and 6 partitions met the limits.'],
+    [{ workers: [4, 2] }, /9/, '✓ Every value met the limits, and the smallest is 2 workers.'],
+    [{ key: ['seat', 'user'] }, /9/, '✓ Every value met the limits.'],
+  ])('L22 answers in words, in each format: %j', async (matrix, slow, answer) => {
+    const run = syntheticList(matrix, (settings) =>
+      slowIf(Object.keys(matrix).some((name) => slow.test(String(Reflect.get(settings, name))))),
+    );
+    expect(terminalReport(run).slice(0, answer.length)).toBe(answer);
+    expect(terminalReport(run)).not.toMatch(/--(?!repeats)[a-z]|[2-9]0,000/);
+    const sentence = answer.slice(2).replaceAll('"', '');
+    const files = await Promise.all((['html', 'md', 'jsonl'] as const).map((format) => renderReport(run, format)));
+    for (const text of [...files.map((one) => Object.values(one).join()), junitReport(loadResultOf(run))])
+      expect(text.replaceAll(/&#34;|\\?"/g, '')).toContain(sentence);
+  });
+
+  it('gives the figure that decided, and says what its limit is', () => {
+    const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => ({
+      ...sale(),
+      ...withLatency(acks === '1' ? 10 : 160),
+    }));
+    const report = terminalReport(withLimits(run, 'p99Ms<9s', 'p50Ms<100ms'));
+    expect(report).toMatch(
+      /^.*\. p50 to the response \(must be below 100 ms\): 160 ms with acks=all, 10 ms with acks=1\./,
+    );
+    expect(report).toMatch(/must be .* below 100 ms\n +acks=all .* ✗ 160 ms\n/);
+  });
+
+  it('has the phases and the delay of the provider in the terminal and in Markdown', async () => {
+    const stages = [
+      { id: 'lock', name: 'seat lock', typicalMs: 1, slowMs: 2 },
+      { id: 'payment', name: 'payment', typicalMs: 2510, slowMs: 2600 },
+    ] as const;
+    const run = syntheticList({ workers: [1, 2], 'provider-latency': [2500] }, () => ({ ...slowIf(true), stages }));
+    for (const text of [terminalReport(run), (await renderReport(run, 'md'))['report.md']]) {
+      expect(text).toMatch(/value[ |]+payment[ |]*\n.*1 worker[^\n]* 2\.51 s/s);
+      expect(text).toContain('Payment provider: simulated, with a latency of 2.5 s.');
+    }
   });
 
   it('names each combination that no smaller one makes needless', () => {
@@ -298,7 +361,7 @@ describe('a list', () => {
     }));
     const result = loadResultOf(run);
     expect(result.verdict[0]).toMatch(
-      /^Only --min-isr 1 met all limits\. Leader killed\..* With --min-isr 2: no ticket for 5\.2 s, 8,551 failed/,
+      /^Only min ISR 1 met the limits\..* Leader killed\..* With min ISR 2: no ticket for 5\.2 s, 8,551 buyers failed/,
     );
     for (const text of [terminalReport(run), JSON.stringify(resultRows(result)), junitReport(result)])
       expect(text).toMatch(/8,?551/);
@@ -311,7 +374,7 @@ describe('a list', () => {
       fault,
     }));
     expect(loadResultOf(run).verdict[0]).toMatch(
-      /^Only --min-isr 2 .* With --min-isr 1: .* 3 failed and 60 were lost\. With --min-isr 2: .* 70 failed and 0 were lost\./,
+      /^Only min ISR 2 .* With min ISR 1: .* 3 buyers failed and 60 were lost\. With min ISR 2: .* 70 buyers failed and 0 were lost\./,
     );
   });
 
@@ -323,15 +386,15 @@ describe('a list', () => {
     }));
     const { verdict, comparison } = loadResultOf(run);
     expect(verdict[0]?.match(/With .*? for [\d.]+ m?s/g)).toEqual([
-      'With --session-timeout 500ms: no ticket for 600 ms',
-      'With --session-timeout 9s: no ticket for 9.1 s',
+      'With a session timeout of 500 ms: no ticket for 600 ms',
+      'With a session timeout of 9 s: no ticket for 9.1 s',
     ]);
-    expect(comparison?.values[1]).toMatchObject({ value: '--session-timeout 3s', label: 'session timeout 3s' });
+    expect(comparison?.values[1]).toMatchObject({ value: '--session-timeout 3s', label: 'a session timeout of 3 s' });
   });
 
   it.each([
-    ['possible', /^0 ✓ Only --acks all met all limits\..* 7 were lost\./],
-    ['none', /^1 ✗ The check failed with --acks 1\./],
+    ['possible', /^0 → Only acks=all met the limits\..* 7 were lost\./],
+    ['none', /^1 ✗ The check failed with acks=1\./],
   ] as const)('L20 with a loss whose expectation is %s', (expected, verdict) => {
     const loss = { ...sale({ lost: 7 }), verdict: { lost: outcome(7, expected) } };
     const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => (acks === '1' ? loss : sale()));
@@ -344,7 +407,9 @@ describe('a list', () => {
       ...sale(),
       fault: acks === '1' ? { ...fault, noEffect: 'why' } : fault,
     }));
-    expect(verdictOf(run)).toMatch(/^0 ✓ --acks all met all limits, but the test of --acks 1 is inconclusive\./);
+    expect(verdictOf(run)).toMatch(
+      /^0 → The limits were met with acks=all, but the test with acks=1 is inconclusive\./,
+    );
   });
 
   it('of searches names the rate that each value held', () => {
@@ -354,7 +419,7 @@ describe('a list', () => {
     });
     const load = { thresholds: [], settleMs: 0, findsLimit: true };
     expect(verdictOf({ ...run, plan: { ...run.plan, load } })).toMatch(
-      /^0 ✓ The highest rate that held is 40\/s with --workers 1 and 80\/s with --workers 2\./,
+      /^0 ✓ The highest rate that held is 40\/s with 1 worker and 80\/s with 2 workers\./,
     );
   });
 
@@ -362,7 +427,7 @@ describe('a list', () => {
     const run = syntheticList({ acks: ['all', '1'] }, ({ acks }) => ({
       verdict: { lost: outcome(acks === '1' ? 7 : 0, 'possible') },
     }));
-    expect(loadResultOf(run).verdict[0]).toMatch(/^The test failed with --acks 1\./);
+    expect(loadResultOf(run).verdict[0]).toMatch(/^The test failed with acks=1\./);
   });
 
   it('names no smallest value before all have been tested', () => {

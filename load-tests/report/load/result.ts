@@ -5,10 +5,13 @@
 import type { Run } from '../../engine/run-folder/attempt.ts';
 import { ExitCode, loadExitCode } from '../../engine/runner/exit-code.ts';
 import { mainAttempt, outcomeOfRun } from '../../engine/statistics/load-figures.ts';
-import { type Comparison, comparisonOf, listConditions, listVerdict } from './comparison.ts';
+import type { Report } from '../report.ts';
+import { type Comparison, comparisonOf, listConditions } from './comparison.ts';
+import { disturbancesOfAll } from './conditions.ts';
+import { listVerdict } from './list-verdict.ts';
 import { type TestResult, testResultOf } from './test-result.ts';
 
-/** With several tests, `outcome` is that of the run. The other fields of `TestResult` describe the one with the worst outcome, and among equals the median p99. */
+/** With several tests, `outcome`, `verdict` and `disturbances` are those of the run. The other fields of `TestResult` describe the one with the worst outcome, and among equals the median p99. */
 export interface LoadResult extends TestResult {
   /** Whether the run was complete, its checks passed, and it met its limits with at least one value. */
   readonly ok: boolean;
@@ -35,6 +38,10 @@ export function loadResultOf(run: Run): LoadResult {
   const interruption = isCutShort
     ? [`The run was interrupted after ${tests.length} of ${plan.order.length} tests.`]
     : [];
+  const disturbances = disturbancesOfAll([run]);
+  const sentences = comparison
+    ? listVerdict(run, comparison, tests)
+    : [...main.verdict.filter((text) => !main.disturbances.includes(text)), ...whichTest(main, tests), ...interruption];
   return {
     ok: exitCode === ExitCode.OK,
     exitCode,
@@ -45,10 +52,9 @@ export function loadResultOf(run: Run): LoadResult {
     createdAt: plan.createdAt,
     ...main,
     outcome: outcomeOfRun(run),
-    verdict: comparison
-      ? listVerdict(run, comparison, tests)
-      : [...main.verdict, ...whichTest(main, tests), ...interruption],
-    ...(comparison && { conditions: listConditions(run, tests) }),
+    verdict: [...sentences, ...disturbances],
+    disturbances,
+    ...(comparison && { conditions: listConditions(run, comparison, tests) }),
     tests: tests.length > 1 ? tests : [],
     comparison,
   };
@@ -59,9 +65,14 @@ function whichTest({ repeat }: TestResult, tests: readonly TestResult[]): string
   return tests.length > 1 ? [`This was test ${repeat} of ${tests.length}, of which ${passed} passed.`] : [];
 }
 
+/** Whether a list has passed without all its values. That can be the "no" to its question, so it gets no tick. */
+export const isMixed = ({ outcome, comparison }: LoadResult): boolean =>
+  outcome === 'passed' && comparison !== null && comparison.values.some(({ met }) => !met);
+
 /** `!` marks a run that was not judged, or that has passed but was disturbed. */
-export function markOf({ outcome, tests, disturbances }: LoadResult): '✓' | '!' | '✗' {
+export function markOf(result: LoadResult): Report['mark'] {
+  const { outcome, disturbances } = result;
   if (outcome === 'interrupted' || outcome === 'inconclusive') return '!';
   if (outcome !== 'passed') return '✗';
-  return [disturbances, ...tests.map((test) => test.disturbances)].flat().length > 0 ? '!' : '✓';
+  return disturbances.length > 0 ? '!' : isMixed(result) ? '→' : '✓';
 }

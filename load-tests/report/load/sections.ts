@@ -2,10 +2,10 @@
 import type { BuyerCounts, Times } from '../../engine/run-folder/sale-facts.ts';
 import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
 import { hasRows, type Report, type Section, type Table } from '../report.ts';
-import { rowOf, type ValueRow } from './comparison.ts';
+import { rowOf, shownTest, type ValueRow } from './comparison.ts';
 import { rehearsalFacts, rehearsalSections } from './rehearsal.ts';
 import { type LoadResult, markOf } from './result.ts';
-import { largestStages, stageTable } from './stages.ts';
+import { largestStages, stagesOfValues, stageTable } from './stages.ts';
 import type { TestResult } from './test-result.ts';
 import { foundText, requirementText } from './verdict.ts';
 
@@ -19,14 +19,19 @@ const percent = (share: number | null | undefined): string => (typeof share === 
 const times = (both: Times | null): string => (both ? `${formatMs(both.typicalMs)} / ${formatMs(both.slowMs)}` : '–');
 
 /** `maxRows` limits the tables that can have thousands of rows. */
-export function loadReport(result: LoadResult, maxRows = 24): Report {
+export function loadReport(result: LoadResult, maxRows = 24): Report & Pick<LoadResult, 'disturbances'> {
   return { ...result, mark: markOf(result), sections: sectionsOf(result, maxRows) };
 }
 
 function sectionsOf(result: LoadResult, maxRows: number): Section[] {
   const { comparison, tests } = result;
-  if (comparison) return rowSections('value', comparison.values).filter(hasRows);
-  const repeats = tests.map((test) => ({ value: String(test.repeat), ...rowOf([test]) }));
+  if (comparison) {
+    const phases = comparison.values.map((row) => ({ ...row, stages: (shownTest(tests, row) ?? result).stages }));
+    const guide = 'The largest phases of a typical order, on its way to the ticket.';
+    const ofStages = { title: 'Where the time went', guide, table: stagesOfValues(phases) };
+    return [...rowSections('value', comparison.values), ofStages].filter(hasRows);
+  }
+  const repeats = tests.map((test) => ({ label: String(test.repeat), ...rowOf([test]) }));
   return [
     ...testSections(result, maxRows),
     ...rowSections('test', repeats).map((one) => ({ ...one, title: `${one.title} of all tests` })),
@@ -74,12 +79,20 @@ function factsOf(test: TestResult): Fact[] {
     ['Accepted', value('ratePerSecond'), period],
     ['Confirmed', value('confirmedPerSecond'), 'while selling'],
   ];
-  const facts: (Fact | false)[] = [
-    ...buyerFacts(test),
-    ...(rehearsal ? rehearsalFacts(test, rehearsal) : rates),
+  const speeds: Fact[] = [
     ['To the response', `p99 ${value('p99Ms')}`, `p50 ${value('p50Ms')}, slowest ${value('maxMs')}`],
     ['To the ticket', `p99 ${value('confirmP99Ms')}`, `p50 ${value('confirmP50Ms')}, slowest ${value('confirmMaxMs')}`],
-    ['Peak backlog', value('maxBacklog'), 'drainMs' in figures ? `orders, drained in ${value('drainMs')}` : 'orders'],
+  ];
+  // The progress counts the lost orders as waiting, because only the check finds out.
+  const backlog = orders.lost ? `orders besides the ${formatNumber(orders.lost)} lost` : 'orders';
+  const facts: (Fact | false)[] = [
+    ...buyerFacts(test),
+    ...(rehearsal ? rehearsalFacts(test, rehearsal) : [...rates, ...speeds]),
+    [
+      'Peak backlog',
+      value('maxBacklog'),
+      'drainMs' in figures ? `${backlog}, drained in ${value('drainMs')}` : backlog,
+    ],
     'workersInDatabase' in figures && [
       'In PostgreSQL',
       `${(figures['workersInDatabase'] ?? 0).toFixed(2)} workers`,
@@ -127,7 +140,7 @@ function buyerFacts({ buyers, figures }: TestResult): Fact[] {
   ];
 }
 
-const NEVER = '"Never" means that the percentile falls on a buyer who failed, was lost or still waited.';
+const NEVER = '"Never" means that the percentile falls on a buyer who got no ticket, or whose order was not accepted.';
 
 function limitSection({ thresholds }: TestResult): Section {
   const rows = thresholds.map((one) => [
@@ -280,16 +293,19 @@ const COLUMNS = {
   mostSoldMs: '90 % sold',
 };
 
-type Row = Omit<ValueRow, 'label' | 'repeat'>;
+/** A fan has the ticket only when the page shows it, and waits for the response as one of the steps. */
+const COLUMNS_OF_FANS = { payToTicketP50Ms: 'ticket p50', payToTicketP99Ms: 'p99' };
+const OF_ORDERS = /^(confirmP|p)\d+Ms$/;
+
+type Row = Omit<ValueRow, 'value' | 'repeat'>;
 
 /** `first` is the heading of the first column. */
 function rowSections(first: string, rows: readonly Row[]): Section[] {
   const table = (columns: readonly (readonly [heading: string, cell: (row: Row) => string])[]): Table => [
     [first, ...columns.map(([heading]) => heading)],
-    ...rows.map((row) => [row.value, ...columns.map(([, cell]) => cell(row))]),
+    ...rows.map((row) => [row.label, ...columns.map(([, cell]) => cell(row))]),
   ];
-  const limited = new Set(rows.flatMap(({ thresholds }) => thresholds.map(({ name }) => name)));
-  const limits = [...limited].map((name) => [saleLabel(name), (row: Row) => limitCell(name, row)] as const);
+  const hasFans = rows.some((row) => 'errorFans' in row.figures);
   const outcomes = Object.entries(OUTCOMES)
     .filter(([name]) => name !== 'unfinished' || rows.some(({ buyers }) => buyers?.unfinished))
     .map(([name, heading]) => [heading, (row: Row) => optional(row.buyers?.[name as keyof BuyerCounts])] as const);
@@ -297,21 +313,38 @@ function rowSections(first: string, rows: readonly Row[]): Section[] {
     ['failed', ({ figures }: Row) => optional(figures['failedBuyers'])],
     ['lost orders', ({ lost }: Row) => optional(lost)],
   ] as const;
-  const figures = Object.entries(COLUMNS)
-    .filter(([name]) => rows.some((row) => name in row.figures))
+  const figures = Object.entries({ ...COLUMNS_OF_FANS, ...COLUMNS })
+    .filter(([name]) => !(hasFans && OF_ORDERS.test(name)) && rows.some((row) => name in row.figures))
     .map(
       ([name, heading]) =>
         [heading, (row: Row) => (name in row.figures ? formatValue(name, row.figures[name] ?? 0) : '–')] as const,
     );
   return [
-    { title: 'Limits', guide: NEVER, table: table([['passed', ({ met }) => (met ? '✓ yes' : '✗ no')], ...limits]) },
+    { title: 'Limits', guide: NEVER, table: limitTable(first, rows) },
     { title: 'Buyers', guide: '', table: table(rows.some(({ buyers }) => buyers) ? outcomes : ofStoredRun) },
     { title: 'Figures', guide: '', table: table(figures) },
   ];
 }
 
-function limitCell(name: string, { thresholds }: Row): string {
-  const own = thresholds.filter((one) => one.name === name);
-  if (own[0] === undefined) return '–';
-  return `${own.every(({ held }) => held) ? '✓' : '✗'} ${foundText(own[0])} (${own.map(requirementText).join(', ')})`;
+/** The first row has the limits. One that differs between the other rows is in their cells instead. */
+function limitTable(first: string, rows: readonly Row[]): Table {
+  const names = new Set(rows.flatMap(({ thresholds }) => thresholds.map(({ name }) => name)));
+  const columns = [...names].map((name) => {
+    const limits = rows.map(({ thresholds }) => thresholds.filter((one) => one.name === name));
+    const required = limits.map((own) => listOf(own.map(requirementText), 'and'));
+    const [shared = '', ...others] = new Set(required.filter(Boolean));
+    const cells = limits.map((own, index) => {
+      if (own[0] === undefined) return '–';
+      const limit = others.length > 0 ? ` (must be ${required[index]})` : '';
+      return `${own.every(({ held }) => held) ? '✓' : '✗'} ${foundText(own[0])}${limit}`;
+    });
+    return [saleLabel(name), others.length > 0 ? '' : shared, ...cells];
+  });
+  const results = [
+    [first, 'passed'],
+    ['must be', ''],
+    ...rows.map(({ label, met }) => [label, met ? '✓ yes' : '✗ no']),
+  ];
+  const table = results.map((row, index) => [...row, ...columns.map((column) => column[index] ?? '')]);
+  return names.size > 0 ? table : table.toSpliced(1, 1);
 }

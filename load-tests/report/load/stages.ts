@@ -6,6 +6,7 @@ import type { Table } from '../report.ts';
 
 const COLUMNS = { typicalMs: 'typical order', slowMs: 'slowest 5 %' } as const;
 const TEXT_WIDTH = 16;
+const MIN_COMPARED_SHARE = 0.05;
 
 /** `from` and `width` are shares of the total. */
 export function waterfalls(stages: readonly OrderStage[]) {
@@ -37,6 +38,23 @@ export function stageTable(stages: readonly OrderStage[]): Table {
   return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
 }
 
+/** One row for each value of a list, with the phases of a typical order that are large with any of them. */
+export function stagesOfValues(rows: readonly { label: string; stages: readonly OrderStage[] }[]): Table {
+  const large = rows.flatMap(({ stages: all }) => {
+    const stages = all.filter(({ id }) => id !== 'capture');
+    const total = sum(stages.map(({ typicalMs }) => typicalMs));
+    return stages.filter(({ typicalMs }) => typicalMs > MIN_COMPARED_SHARE * total).map(({ name }) => name);
+  });
+  const inOrder = new Set(rows.flatMap(({ stages }) => stages.map(({ name }) => name)));
+  const names = [...inOrder].filter((name) => large.includes(name));
+  const cell = (stage?: OrderStage): string => (stage ? formatMs(stage.typicalMs) : '–');
+  const cells = rows.map(({ label, stages }) => [
+    label,
+    ...names.map((name) => cell(stages.find((stage) => stage.name === name))),
+  ]);
+  return names.length === 0 ? [] : [['value', ...names], ...cells];
+}
+
 /** Returns a sentence for the typical order, and one for the slowest ones. It is about the way to the ticket. */
 export function largestStages(all: readonly OrderStage[]): string[] {
   const stages = all.filter(({ id }) => id !== 'capture');
@@ -45,6 +63,6 @@ export function largestStages(all: readonly OrderStage[]): string[] {
     const [largest] = stages.toSorted((a, b) => b[column] - a[column]);
     if (largest === undefined) return [];
     const total = sum(stages.map((stage) => stage[column]));
-    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} to the ticket.`;
+    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} until the confirmation.`;
   });
 }

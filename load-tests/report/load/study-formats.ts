@@ -2,6 +2,7 @@
 import { terminalLines, terminalText } from '@seatlog/runtime';
 import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
 import {
+  markdownBullets,
   markdownCode,
   markdownLayout,
   markdownText,
@@ -12,25 +13,28 @@ import {
   verdictText,
 } from '../text.ts';
 import { junitSuites, resultRows } from './data.ts';
-import { type LoadResult, loadResultOf, markOf } from './result.ts';
-import type { QuestionResult, StudyResult } from './study-result.ts';
+import { type LoadResult, loadResultOf } from './result.ts';
+import { markOfQuestion, markOfStudy, type QuestionResult, type StudyResult } from './study-result.ts';
 import { loadReport } from './sections.ts';
 
 const NOT_REACHED = 'The study has not reached this question.';
 
-const markOfQuestion = ({ result }: QuestionResult): string => (result ? markOf(result) : '!');
 const answerOf = ({ result }: QuestionResult): string => result?.verdict[0] ?? NOT_REACHED;
 
 export const terminalLoadReport = (result: LoadResult, layout?: TerminalLayout): string =>
   terminalLayout(loadReport(result), layout);
 
 export function terminalStudyReport(
-  { question, questions }: StudyResult,
+  study: StudyResult,
   { footer = '', isResultLast = false }: TerminalLayout = {},
 ): string {
+  const { question, verdict, questions } = study;
   const answers = paragraphs(
-    terminalText(question),
-    ...questions.map((one) => verdictText(markOfQuestion(one), [terminalText(one.question), answerOf(one)])),
+    `${terminalText(question)}\n${verdictText(markOfStudy(study), verdict)}`,
+    ...questions.map(
+      (one, index) =>
+        `${index + 1}. ${terminalText(one.question)}\n${verdictText(markOfQuestion(one), [answerOf(one)])}`,
+    ),
   );
   const details = questions.flatMap((one) =>
     one.result ? `== ${terminalText(one.question)}\n\n${terminalLoadReport(one.result)}` : [],
@@ -40,15 +44,19 @@ export function terminalStudyReport(
   );
 }
 
-export function markdownStudyReport({ question, questions, command, file }: StudyResult): string {
+export function markdownStudyReport(study: StudyResult): string {
+  const { question, verdict, questions, command, file } = study;
+  const [headline = '', ...others] = verdict;
+  const answer = [`**${markOfStudy(study)} ${markdownText(headline)}**`, markdownBullets(others)];
   const answers = questions.map(
-    (one) => `- ${markOfQuestion(one)} **${markdownText(one.question)}** ${markdownText(answerOf(one))}`,
+    (one, index) =>
+      `${index + 1}. **${markdownText(one.question)}** ${markOfQuestion(one)} ${markdownText(answerOf(one))}`,
   );
   const details = questions.flatMap((one) =>
     one.result ? [`## ${markdownText(one.question)}`, markdownLayout(loadReport(one.result), 3).trim()] : [],
   );
-  const study = ['## The study', markdownYaml(file)];
-  return `${paragraphs(`# ${markdownText(question)}`, answers.join('\n'), markdownCode(command), ...details, ...study)}\n`;
+  const end = ['## The study', markdownYaml(file)];
+  return `${paragraphs(`# ${markdownText(question)}`, ...answer, answers.join('\n'), markdownCode(command), ...details, ...end)}\n`;
 }
 
 export function studyRows({ questions }: StudyResult): Record<string, unknown>[] {

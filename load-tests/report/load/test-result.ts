@@ -26,6 +26,7 @@ import {
 import { sum } from '../../engine/statistics/sum.ts';
 import { faultLabel, plural, settingText } from '../labels.ts';
 import { conditionsOf, disturbancesOf } from './conditions.ts';
+import { stepsOf } from './fault-cost.ts';
 import { problemsOf, verdictOf } from './verdict.ts';
 
 /** The figures of every test. A threshold can name each of them. */
@@ -128,9 +129,8 @@ function thresholdsOf(load: LoadPlan, attempt: Attempt): ThresholdResult[] {
   return [...all.filter(({ name }) => name in attempt.verdict), ...((held ?? broken)?.limits ?? [])];
 }
 
-function faultsOf({ fault }: Attempt): TestResult['faults'] {
-  const spans = fault ? (fault.spans ?? [{ name: fault.name, fromMs: fault.atMs, toMs: null }]) : [];
-  return spans.map(({ name, fromMs, toMs }) => ({ label: faultLabel(name), fromMs, toMs }));
+function faultsOf(attempt: Attempt): TestResult['faults'] {
+  return stepsOf(attempt).map(({ name, fromMs, toMs }) => ({ label: faultLabel(name), fromMs, toMs }));
 }
 
 function missingAttempt({ createdAt, cells }: Plan): Attempt {

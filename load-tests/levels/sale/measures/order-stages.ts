@@ -18,7 +18,7 @@ const STAGE_NAMES: Readonly<Record<StageId, string>> = {
   unknown: 'unknown, such as retries',
   partition: 'waiting in the partition',
   worker: 'worker and database',
-  capture: 'after the ticket: relay and capture',
+  capture: 'capture, after the ticket',
 };
 
 /** Milliseconds. The stages before the partition add up to `response`, and the next two to `wait`. */
