@@ -1,7 +1,7 @@
 # The buyers rise to 40 per second, stay there for twelve seconds, and then decay. Half of them want two seats, and
 # the database needs 40 ms for each. That is 40 × 1.5 × 0.04 = 2.4 seconds of work per second, so it takes three workers.
 # Put in the figures of your own sale.
-question: Will the on-sale hold?
+question: What does the on-sale need to hold?
 stages: [1s:0-40, 12s:40, 4s:40-2]
 work-per-seat: 40ms
 workers: 3
@@ -18,7 +18,7 @@ questions:
 
   # One worker would need long for the whole burst, and a shorter one shows the same.
   key:
-    question: Can the key of the records be the event instead of the seat?
+    question: Which key of the records keeps up with the buyers, the seat or the event?
     stages: [1s:0-40, 5s:40, 2s:40-2]
     key: [seat, event]
     threshold: confirmP99Ms<2s

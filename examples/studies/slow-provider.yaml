@@ -8,10 +8,10 @@ warm-up: 1
 
 questions:
   latency:
-    question: Does its latency cost orders?
+    question: Does every buyer get a ticket within eight seconds if it takes two?
     provider-latency: 2s
     threshold: [failedBuyers<=0, confirmP99Ms<8s]
 
   limit:
-    question: Does its rate limit cost orders?
+    question: Which rate limit lets the buyers through?
     provider-limit: [20, 200]
