@@ -238,6 +238,26 @@ describe('partition queue', () => {
     expect(at.send()).toEqual(['1:0']);
   });
 
+  test.for(['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'] as const)(
+    'K15: gives no new number to a batch that a former leader may have, if the next leader responds with %s',
+    (code) => {
+      const at = new Queue().begin();
+      const expiring = at.add();
+      at.now += 500;
+      const retried = at.add();
+      expect(at.send()).toEqual(['0:1', '0:2']);
+      at.handleResult(expiring, lost);
+      at.handleResult(retried, lost);
+      expect(at.queue.expire(expiring.deadline, () => LOST)).toEqual([expiring]);
+      expect(at.send()).toEqual(['0:2']);
+      expect(at.handleResult(retried, rejected(ErrorCode[code]))).toBe('settled');
+      expect(at.failures.get(retried)).toMatchObject({ code, outcome: 'unknown' });
+      const next = at.add();
+      expect(at.send()).toEqual(['1:0']);
+      expect(at.queue.inFlight).toEqual([next]);
+    },
+  );
+
   it('T2: reports unknown for an expired batch that may be in the log; the next batches show whether its number was used', ({
     at,
   }) => {

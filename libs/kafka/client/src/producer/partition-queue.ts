@@ -17,8 +17,12 @@
  * - Not written, and no later batch has a number: the number is reused.
  * - Not written, but later batches have numbers: `#needsEpochBump`. The broker rejects those, so they are not written either.
  * - Possibly written: `#hasUnresolvedSequences`. Later batches are sent unchanged. If the broker accepts them, the failed batch
- *   was written. If it rejects the oldest, the failed batch was not written: `#needsEpochBump`. If no later batch is left to
+ *   was written. If it rejects the oldest, this leader lacks the failed batch: `#needsEpochBump`. If no later batch is left to
  *   find out: `#needsEpochBump`, to be safe.
+ *
+ * A batch that is possibly written fails with an unknown outcome if the broker rejects its number. The rejection shows only
+ * that this leader does not know the batch. A former leader may have a copy, and may lead again. Under a new number, the
+ * records would then be written twice.
  *
  * `#bumpEpoch` closes the gap when nothing is in flight and the oldest batch does not need its number to detect a
  * duplicate. It increments the producer epoch of this partition, restarts the sequence at 0 and renumbers the waiting
@@ -181,7 +185,6 @@ export class PartitionQueue {
         return this.#handleError(batch, result.errorCode, result.message, now);
       case 'lost':
         batch.maybeWritten = true;
-        batch.mustKeepSequence = true;
         return this.#retry(batch, result.error, now);
       case 'unsent':
         return this.#retry(batch, result.error, now);
@@ -258,25 +261,17 @@ export class PartitionQueue {
       });
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.#settings.idempotent) {
       if (this.#isOldestWithSequence(batch)) {
-        if (this.#settings.transactional) return this.#fail(batch, error());
+        if (this.#settings.transactional || batch.maybeWritten) return this.#fail(batch, error());
         this.#needsEpochBump = true;
-        // If a copy had been written, the broker would have recognised its sequence number.
-        batch.maybeWritten = false;
-        batch.mustKeepSequence = false;
       }
       return this.#retry(batch, error(), now);
     }
     if (errorCode === ErrorCode.UNKNOWN_PRODUCER_ID && this.#settings.idempotent && !this.#settings.transactional) {
       this.#needsEpochBump = true;
-      // The broker has lost the producer state, so it cannot detect duplicates by these numbers.
-      batch.mustKeepSequence = false;
-      return this.#retry(batch, error(), now);
+      return batch.maybeWritten ? this.#fail(batch, error()) : this.#retry(batch, error(), now);
     }
     const errorClass = classifyProduceError(errorCode, this.#settings.acks);
-    if (errorClass.maybeWritten) {
-      batch.maybeWritten = true;
-      batch.mustKeepSequence = true;
-    }
+    if (errorClass.maybeWritten) batch.maybeWritten = true;
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.recordCount > 1 && !batch.isSettled) return 'split';
     if (errorClass.shouldRetry) return this.#retry(batch, error(), now);
     if (errorCode === ErrorCode.INVALID_PRODUCER_EPOCH && !this.#settings.transactional) this.#needsEpochBump = true;
@@ -319,7 +314,7 @@ export class PartitionQueue {
   }
 
   #canSend(head: ProducerBatch, identity: ProducerIdAndEpoch | null): boolean {
-    if (this.#needsEpochBump && !head.mustKeepSequence) {
+    if (this.#needsEpochBump && !head.maybeWritten) {
       if (this.#inFlight.length > 0) return false;
       this.#bumpEpoch();
     }

@@ -26,8 +26,6 @@ export class ProducerBatch {
   attempts = 0;
   /** Whether the log may contain the batch although no response confirms it. */
   maybeWritten = false;
-  /** True while the broker can recognise a retry only by this sequence number. */
-  mustKeepSequence = false;
   /** Index among the numbered batches of the partition. */
   sequenceIndex = 0;
   lastError: KafkaClientError | null = null;

@@ -38,7 +38,6 @@ export function splitBatch(batch: ProducerBatch): readonly [ProducerBatch, Produ
     part.attempts = batch.attempts;
     part.sequenceIndex = batch.sequenceIndex;
     part.maybeWritten = batch.maybeWritten;
-    part.mustKeepSequence = batch.mustKeepSequence;
   }
   return halves;
 }
