@@ -119,6 +119,18 @@ describe('a member with the consumer protocol', () => {
     },
   );
 
+  it('leaves only after onRevoked has returned, also if it is fenced meanwhile', async () => {
+    const revoked = Promise.withResolvers<void>();
+    const { consumer, group, after, join } = setUp({ onRevoked: () => revoked.promise });
+    await join();
+    group.faults.push(ErrorCode.FENCED_MEMBER_EPOCH);
+    const closed = consumer.close();
+    expect(await after(3000)).toEqual(['heartbeat 1 0,1']);
+    revoked.resolve();
+    expect(await after(100)).toEqual(['heartbeat -1']);
+    await closed;
+  });
+
   it('keeps its partitions while it looks for the coordinator, with a growing backoff', async () => {
     const { group, after, join, cluster } = setUp();
     await join();

@@ -122,7 +122,8 @@ export class ConsumerProtocolSession extends MemberSession {
     if (this.#isRequestInFlight) return;
     const ownsNothing = this.#owned.length === 0;
     const canJoin = this.#phase === 'active' && ownsNothing;
-    if (this.#mustLeave && (ownsNothing || !this.#isMember)) {
+    // A leave gives the partitions to others, so it waits for the callback, unless the application is stuck anyway.
+    if (this.#mustLeave && (ownsNothing || this.#phase === 'poll-timed-out')) {
       void this.#request(() => this.#leave());
     } else if (this.#phase === 'leaving' && ownsNothing) {
       this.stop();
