@@ -297,7 +297,6 @@ it.each([
   ['', 5],
   ['&maxConnections=2', 2],
   ['&maxConnections=20', 5],
-  ['&pool=true', 5],
 ])('E10: limits its connections: %j', async (query, limit) => {
   const texts: (() => void)[] = [];
   const { smtp, send } = await connect(

@@ -4,7 +4,7 @@ import { SmtpClient } from './smtp.ts';
 
 it.each([
   'smtp://host',
-  'smtps://shop%40example.org:p%3Fss@host:465/?pool=true&secure=true',
+  'smtps://shop%40example.org:p%3Fss@host:465/?secure=true',
   'smtp://shop@example.org:secret@host?requireTLS=false&ignoreTLS=true',
   'smtp://host?rateLimit=30&rateDelta=60000&maxConnections=2&maxMessages=20&idleTimeout=5000',
   'smtp://host?greetingTimeout=60000&name=shop.example.com&tls.rejectUnauthorized=false&authMethod=login',
@@ -23,7 +23,7 @@ it.each([
   ['requireTLS', /requireTLS, which needs true or false/],
   ['rateLimit=5&rateLimit=6', /rateLimit twice/],
   ['rateDelta=1000', /needs rateLimit/],
-  ['pool=false', /maxMessages=1/],
+  ['pool=true', /unknown option pool/],
   ['secure=true', /contradicts its scheme/],
   ['ignoreTLS=true', /requireTLS=false/],
 ])('E10: refuses the option %s, which would have no effect', (query, problem) => {

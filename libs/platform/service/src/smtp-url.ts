@@ -21,7 +21,6 @@ const RULES: ReadonlyMap<string, Rule> = new Map(
     maxConnections: COUNT,
     maxMessages: COUNT,
     name: TEXT,
-    pool: { pattern: /^true$/, expected: 'true, or maxMessages=1 in its place' },
     rateDelta: COUNT,
     rateLimit: COUNT,
     requireTLS: SWITCH,
