@@ -9,3 +9,8 @@ it.each([
 ] as const)('%s may be %s, but not %s', (name, ...values) => {
   expect(values.map((value) => configurationSchema.shape[name].safeParse(value).success)).toEqual([true, false]);
 });
+
+it("does not take the time for a refund from the API's PAYMENT_TIMEOUT_MS", () => {
+  expect(configurationSchema.shape).not.toHaveProperty('PAYMENT_TIMEOUT_MS');
+  expect(configurationSchema.shape.SETTLEMENT_TIMEOUT_MS.parse(undefined)).toBe(80_000);
+});

@@ -33,7 +33,7 @@ export const configurationSchema = z.object({
     .integer({ min: 1, max: 100_000 })
     .default(2000)
     .describe('Maximum number of payments for which this process waits at the same time.'),
-  PAYMENT_TIMEOUT_MS: field
+  SETTLEMENT_TIMEOUT_MS: field
     .delay()
     .default(80_000)
     .describe('How long a capture, a cancellation or a refund may take before its outcome counts as unknown.'),

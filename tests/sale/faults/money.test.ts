@@ -38,7 +38,11 @@ let stack: SaleStack;
 beforeAll(async () => {
   stack = await SaleStack.start({
     paymentSimulator: { rateLimit: RATE_LIMIT },
-    appEnvironment: { GROUP_INSTANCE_ID: 'only', PAYMENT_TIMEOUT_MS: String(PAYMENT_TIMEOUT_MS) },
+    appEnvironment: {
+      GROUP_INSTANCE_ID: 'only',
+      PAYMENT_TIMEOUT_MS: String(PAYMENT_TIMEOUT_MS),
+      SETTLEMENT_TIMEOUT_MS: String(PAYMENT_TIMEOUT_MS),
+    },
   });
 });
 afterAll(() => stack?.[Symbol.asyncDispose]());

@@ -28,7 +28,7 @@ import { SettlementService } from './settlement.service.ts';
         createPaymentGateway(configuration, {
           kafka,
           logger,
-          timeoutMs: configuration.PAYMENT_TIMEOUT_MS,
+          timeoutMs: configuration.SETTLEMENT_TIMEOUT_MS,
           takeTurn: () => budget.spend(async () => {}),
         }),
     },

@@ -53,7 +53,7 @@ function settlementOf(count: number, fields: Partial<Payment> = {}, settings: { 
     PAYMENT_CONCURRENCY: 3,
     PAYMENT_RATE_LIMIT: 0,
     PAYMENT_SETTLEMENT_PERCENT: 50,
-    PAYMENT_TIMEOUT_MS: 2000,
+    SETTLEMENT_TIMEOUT_MS: 2000,
     ...settings,
   };
   const giveWay = { isOn: false };

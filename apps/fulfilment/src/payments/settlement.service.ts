@@ -29,11 +29,11 @@ const MAX_PER_STATEMENT = 500;
 /** The payments of a killed process wait this long. A step that takes longer renews its claim. */
 const MAX_LEASE_MS = 30_000;
 const RENEWALS_PER_LEASE = 3;
-/** Longer than the default of `PAYMENT_TIMEOUT_MS`. */
+/** Longer than the default of `SETTLEMENT_TIMEOUT_MS`. */
 const STEP_STALL_MS = 90_000;
 const STOP_TIMEOUT_MS = 3000;
 
-type Settings = Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_CONCURRENCY' | 'PAYMENT_TIMEOUT_MS'>;
+type Settings = Pick<Configuration, 'PARTITION_KEY' | 'PAYMENT_CONCURRENCY' | 'SETTLEMENT_TIMEOUT_MS'>;
 
 /**
  * Captures, cancels and refunds (P3). `DuePaymentsService` only records that a payment is due, and a loop executes the steps of
@@ -72,7 +72,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
     @Optional() @Inject(GiveWayPolicy) private readonly giveWay?: Pick<GiveWayPolicy, 'isActive'>,
   ) {
     this.#budget = budget;
-    this.#leaseMs = Math.min(MAX_LEASE_MS, 2 * budget.maxWaitMs + 3 * configuration.PAYMENT_TIMEOUT_MS);
+    this.#leaseMs = Math.min(MAX_LEASE_MS, 2 * budget.maxWaitMs + 3 * configuration.SETTLEMENT_TIMEOUT_MS);
     this.#limitedProvider = {
       capture: (request) => budget.spend(() => gateway.capture(request)),
       cancel: (request) => budget.spend(() => gateway.cancel(request)),
