@@ -32,7 +32,7 @@ it('F72: work gives way to a crowd on a busy machine, and continues when the cro
   const { policy, pass } = machine();
   expect(await pass(10, CROWD)).toBe(9);
   // The machine is less busy because the work gives way.
-  expect(await pass(5, { rate: 400, busy: 0.7 })).toBe(5);
+  expect(await pass(5, { rate: 400, busy: 0.9 })).toBe(5);
   expect(policy.delayMs).toBe(13_500);
   expect(await pass(20, { rate: 5, busy: 0.7 })).toBe(2);
   expect(policy.delayMs).toBe(0);
@@ -44,9 +44,22 @@ it('F72: goes on giving way while an overloaded API accepts nothing for a few se
   expect(await pass(20, { rate: 0, busy: 1 })).toBe(5);
 });
 
+it.each([
+  ['40 orders per second', { rate: 40, busy: 0.9 }],
+  ['many orders that leave time to spare', { rate: 400, busy: 0.7 }],
+])('F72: stops giving way after a busy moment, at %s', async (_, load) => {
+  const { pass } = machine();
+  expect(await pass(3, CROWD)).toBeGreaterThan(0);
+  expect(await pass(60, load)).toBeLessThanOrEqual(2);
+});
+
+it('F72: does not give way to 40 orders per second if other programs fill the machine', async () => {
+  expect(await machine().pass(60, { rate: 40, busy: 1 })).toBe(0);
+});
+
 it('F72: does not give way on a machine with room, and does not ask the brokers there', async () => {
   const { pass, totals } = machine();
-  expect([await pass(10, { rate: 2000, busy: 0.7 }), totals.counts]).toEqual([0, 0]);
+  expect([await pass(10, { rate: 2000, busy: 0.9 }), totals.counts]).toEqual([0, 0]);
 });
 
 it('asks the brokers once per second during a crowd', async () => {

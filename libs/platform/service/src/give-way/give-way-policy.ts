@@ -10,14 +10,16 @@ import { type Clock, systemSleep } from '@seatlog/runtime';
 export const MAX_GIVE_WAY_MS = 120_000;
 /** A consumer gives way for this long between two batches. It thus keeps making progress, and never counts as stalled. */
 export const GIVE_WAY_PER_BATCH_MS = 4000;
-/** Seats ordered per second, and the share of the CPU time that is in use. Giving way lowers that share. */
-const PRESSURE = { begins: { rate: 60, busy: 0.85 }, ends: { rate: 30, busy: 0.6 } };
+/**
+ * Seats ordered per second, and the share of the CPU time that is in use. Orders wait for a core only if that share is
+ * near 1. Giving way lowers it a little, and if it falls further, the delayed work fits beside the orders.
+ */
+const PRESSURE = { begins: { rate: 80, busy: 0.95 }, ends: { rate: 60, busy: 0.85 } };
 /**
  * A busy shop publishes in bursts, so a shorter lull does not end the pressure. While no CPU time is left, a lull can also
  * be an overloaded API, which the delayed work would make worse.
  */
 const MIN_LULL_MS = { usual: 1500, saturated: 5000 };
-const SATURATED_SHARE = 0.95;
 const SAMPLE_INTERVAL_MS = 250;
 /** A sample asks every broker, and five services take samples. Under pressure, that time is taken from the orders. */
 const SAMPLE_INTERVAL_UNDER_PRESSURE_MS = 1000;
@@ -85,7 +87,7 @@ export class GiveWayPolicy {
     this.#isSampling = false;
     const ordered = orders === null ? 0 : orders - (last?.orders ?? orders);
     if (ordered > 0 && 1000 * ordered >= limits.rate * elapsedMs) this.#pressureSeenAt = at;
-    const isSaturated = this.#isUnderPressure && busyShare >= SATURATED_SHARE;
+    const isSaturated = this.#isUnderPressure && busyShare >= PRESSURE.begins.busy;
     this.#isUnderPressure = at - this.#pressureSeenAt < (isSaturated ? MIN_LULL_MS.saturated : MIN_LULL_MS.usual);
     this.#delayMs = Math.min(
       MAX_GIVE_WAY_MS,
