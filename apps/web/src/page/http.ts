@@ -35,6 +35,7 @@ const DEFAULT_RETRY_MS = 1000;
 export async function sendRequest<T>(url: string, options: RequestOptions = {}): Promise<Reply<T>> {
   const { method = 'GET', body } = options;
   const headers = { ...secretHeaders(url), ...options.headers };
+  let retryAfterMs = DEFAULT_RETRY_MS;
   try {
     const response = await fetchWithFallback(url, {
       method,
@@ -42,15 +43,16 @@ export async function sendRequest<T>(url: string, options: RequestOptions = {}):
       body: body === undefined ? null : JSON.stringify(body),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
+    // The refusal of a proxy also has this header, although its body is not JSON.
+    retryAfterMs = Number(response.headers.get('retry-after')) * 1000 || DEFAULT_RETRY_MS;
     const content = (await response.json()) as T;
     if (response.ok) {
       const serverTime = Date.parse(response.headers.get('date') ?? '');
       return { ok: true, value: content, timing: response.headers.get('server-timing') ?? '', serverTime };
     }
-    const retryAfterMs = Number(response.headers.get('retry-after')) * 1000 || DEFAULT_RETRY_MS;
     return { ok: false, status: response.status, problem: hasCode(content) ? content : null, retryAfterMs };
   } catch {
-    return { ok: false, status: 0, problem: null, retryAfterMs: DEFAULT_RETRY_MS };
+    return { ok: false, status: 0, problem: null, retryAfterMs };
   }
 }
 

@@ -57,7 +57,7 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
           await pause(POLL_MS);
         } else {
           delay.value = isAtBank ? 'bank' : (delay.peek() ?? 'unknown');
-          await pause(Math.min(reply.retryAfterMs, 1000));
+          await pause(reply.retryAfterMs);
         }
       }
     };
