@@ -11,6 +11,8 @@ declare module 'fastify' {
   interface FastifyReply {
     /** Added by the pages, so that a person sees no problem as JSON. Returns false, and sends nothing, for a program. */
     sendErrorPage?: (status: number) => boolean;
+    /** Added by the protection from overload. Returns the seconds until this client's moment to retry, if it has one. */
+    scheduleRetry?: (problem: BookingProblem) => number | undefined;
   }
 }
 
@@ -52,7 +54,7 @@ export function sendProblem(reply: FastifyReply, problem: BookingProblem): Fasti
   if (reply.sendErrorPage?.(problem.status)) return reply;
   void reply.status(problem.status).header('content-type', 'application/problem+json; charset=utf-8');
   if (problem.retryAfterSeconds !== undefined) {
-    void reply.header('retry-after', String(problem.retryAfterSeconds));
+    void reply.header('retry-after', String(reply.scheduleRetry?.(problem) ?? problem.retryAfterSeconds));
   }
   if (problem.status === 401) void reply.header('www-authenticate', 'Bearer');
   return reply.send(JSON.stringify(problem.toDocument()));

@@ -15,6 +15,7 @@ const END_OF_HEAD = '\r\n\r\n';
 const ORDER = /^POST \/events\/[^/ ]+\/reservations /;
 const COOKIE = /^cookie:/im;
 const CONTENT_LENGTH = /^content-length: (\d+)$/im;
+const IDEMPOTENCY_KEY = /^idempotency-key: (.*)$/im;
 
 /** `onOrder` must serve or close the connection. */
 export function pickOrder(connection: BareConnection, onOrder: (connection: BareConnection) => void): void {
@@ -25,6 +26,10 @@ export function pickOrder(connection: BareConnection, onOrder: (connection: Bare
     else if (isOneOrder(connection.received)) onOrder(connection);
     else connection.serve();
   }, READ_DELAY_MS);
+}
+
+export function keyOf(order: BareConnection): string | undefined {
+  return IDEMPOTENCY_KEY.exec(order.received)?.[1];
 }
 
 /** An order must be complete, because the kernel resets a closed connection that gets more bytes, and the refusal is lost. */

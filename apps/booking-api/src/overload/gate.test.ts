@@ -1,4 +1,8 @@
+import { BookingProblem } from '@seatlog/booking';
+import { CONFIGURATION } from '@seatlog/service/nest';
 import { describe, expect, it, vi } from 'vitest';
+import { CheckoutService } from '../checkout/checkout.service.ts';
+import type { Configuration } from '../configuration.ts';
 import { apiFixture, EVENT, get, reserve, seat, until } from '../testing/api-fixture.ts';
 import { Gate } from './gate.ts';
 import { BacklogEstimator } from './backlog-estimator.ts';
@@ -155,6 +159,29 @@ describe('admission over HTTP', () => {
   it('F70: rejects reservations while the worker is too far behind', async () => {
     await using fixture = await apiFixture({ estimatedDrainMs: () => 60_000 });
     expect(await reserve(fixture.app)).toMatchObject({ status: 503, headers: { 'retry-after': '30' } });
+  });
+
+  it('F75: spreads the retries of orders that a route or the line refuses, apart from those of browsers', async () => {
+    let drainMs = 0;
+    await using api = await apiFixture({ estimatedDrainMs: () => drainMs });
+    const now = performance.now();
+    using _clock = vi.spyOn(performance, 'now').mockReturnValue(now);
+    const retryAfter = async (headers: Record<string, string>) => {
+      const url = `/events/${EVENT}/reservations`;
+      const payload = { userId: 'u', seats: [seat(1)], payment: { method: 'card', cardToken: 'tok_ok' } };
+      return (await api.app.inject({ method: 'POST', url, headers, payload })).headers['retry-after'];
+    };
+    const placeOrder = vi.spyOn(api.app.get(CheckoutService), 'placeOrder');
+    placeOrder.mockRejectedValue(new BookingProblem('PAYMENT_RATE_LIMITED'));
+    const waits = [];
+    for (let count = 0; count <= 200; count += 1) waits.push(await retryAfter({ 'idempotency-key': `k${count}` }));
+    expect(waits).toEqual([...Array(200).fill('1'), '2']);
+    placeOrder.mockRejectedValue(new BookingProblem('RESERVATION_UNKNOWN', undefined, { retryAfterSeconds: 1 }));
+    expect(await retryAfter({ 'idempotency-key': 'paid' })).toBe('1');
+    drainMs = api.app.get<Configuration>(CONFIGURATION).SEAT_LOCK_TTL_MS / 2 + 1;
+    expect(await retryAfter({ 'idempotency-key': 'late' })).toBe('2');
+    expect(await retryAfter({ 'idempotency-key': 'k0' })).toBe('1');
+    expect(await retryAfter({ 'idempotency-key': 'page', cookie: 'a=b' })).toBe('1');
   });
 
   it('F71: while draining, is not ready and rejects reservations, but completes those in flight', async () => {

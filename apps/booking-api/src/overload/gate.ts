@@ -1,5 +1,6 @@
 /** Limits how many requests are in flight, and closes while the shop cannot take further orders. Pure. */
 import { BookingProblem } from '@seatlog/booking';
+import { MAX_RETRY_AFTER_SECONDS } from './retry-schedule.ts';
 
 export interface GateOptions {
   readonly limit: number;
@@ -15,7 +16,6 @@ export interface GateOptions {
   readonly monotonic?: () => number;
 }
 
-const MAX_RETRY_AFTER_SECONDS = 30;
 /** Shared, because creating an error costs more than the rest of a rejection. */
 export const OVERLOADED = new BookingProblem('OVERLOADED');
 

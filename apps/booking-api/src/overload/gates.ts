@@ -9,6 +9,8 @@ import type { Configuration } from '../configuration.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
 import { Gate } from './gate.ts';
 import { Line, type Patience, type TrackOptions } from './line.ts';
+import { Retries } from './retries.ts';
+import type { TrackName } from './tracks.ts';
 import { BacklogService } from './backlog.service.ts';
 import { RecoveryService } from '../recovery/recovery.service.ts';
 
@@ -34,15 +36,13 @@ const WRITES = ['paying writes', 'shopping writes', 'program writes'] as const;
 /** The tracks of baskets, orders and tickets. */
 const PURCHASES = [...WRITES, 'paying reads'] as const;
 
-/** The lanes `paying` and `shopping` have a track for each gate. Their requests without a cookie are those of programs. */
-export type TrackName = `${'paying' | 'shopping' | 'program'} ${'writes' | 'reads'}` | 'waiting' | 'arriving';
-
 /** The line of this process, and the two gates behind it. */
 @Injectable()
 export class Gates implements ProcessLoad {
   readonly reservations: Gate;
   readonly reads: Gate;
   readonly line: Line<TrackName>;
+  readonly retries = new Retries(systemClock);
   /** Set by the waiting room. A request in the lane `waiting` counts as `arriving` unless its visitor has a place. */
   hasPlace: (request: FastifyRequest) => boolean = () => true;
   /** Set by the waiting room, while hundreds wait or shop. */

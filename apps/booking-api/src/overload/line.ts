@@ -23,7 +23,10 @@ export interface Patience {
   readonly burstMs: number;
   /** The same from the first refusal until the track is empty. A longer wait would serve no more requests. */
   readonly overloadMs: number;
-  /** Whether new connections go first. Their requests are just as urgent, and can only be refused once they are accepted. */
+  /**
+   * Whether new connections go first. Their requests are just as urgent, and can only be refused once they are accepted.
+   * Without this, a heavy overload sells a quarter more, but two thirds of its buyers get no response in time.
+   */
   readonly yieldsToConnections: boolean;
 }
 

@@ -11,18 +11,19 @@ export interface RawResponse {
   readonly bytes: Buffer;
 }
 
-const responses = new WeakMap<BookingProblem, RawResponse>();
+/** By the problem, and then by the seconds of `Retry-After`. */
+const responses = new WeakMap<BookingProblem, RawResponse[]>();
 
-export function rawResponse(problem: BookingProblem): RawResponse {
-  return responses.getOrInsertComputed(problem, () => encode(problem));
+export function rawResponse(problem: BookingProblem, retryAfterSeconds: number): RawResponse {
+  return (responses.getOrInsert(problem, [])[retryAfterSeconds] ??= encode(problem, retryAfterSeconds));
 }
 
-function encode(problem: BookingProblem): RawResponse {
+function encode(problem: BookingProblem, retryAfterSeconds: number): RawResponse {
   const body = Buffer.from(JSON.stringify(problem.toDocument())).toString('latin1');
   const headers = {
     'content-type': 'application/problem+json; charset=utf-8',
     'content-length': String(body.length),
-    'retry-after': String(problem.retryAfterSeconds ?? 1),
+    'retry-after': String(retryAfterSeconds),
     ...failoverHeaders(problem),
   };
   const lines = Object.entries({ ...headers, connection: 'close' }).map(([name, value]) => `${name}: ${value}\r\n`);

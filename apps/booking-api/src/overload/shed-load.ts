@@ -9,16 +9,24 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { BookingProblem } from '@seatlog/booking';
 import type { HealthRegistry } from '@seatlog/service';
-import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
+import type { FastifyInstance, FastifyReply, RouteOptions } from 'fastify';
 import type { BareConnection } from '../http/bare-connection.ts';
 import { failoverHeaders } from '../http/failover.ts';
 import type { HttpAdapter } from '../http/http-adapter.ts';
-import type { Lane } from '../http/lanes.ts';
 import { sendProblem } from '../http/problem.filter.ts';
-import { pickOrder } from './bare-orders.ts';
+import { keyOf, pickOrder } from './bare-orders.ts';
 import { OVERLOADED } from './gate.ts';
-import type { Gates, TrackName } from './gates.ts';
+import type { Gates } from './gates.ts';
 import { rawResponse } from './raw-response.ts';
+import { clientOf } from './retries.ts';
+import { isReading, laneOf, type Track, trackOf, TRACKS } from './tracks.ts';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Null if the request does not wait in the line. */
+    track: Track | null;
+  }
+}
 
 export interface SheddingOptions {
   readonly gates: Gates;
@@ -46,6 +54,7 @@ export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
   const server = adapter.getInstance<FastifyInstance>();
   addLine(adapter, options);
   addBareOrders(adapter, options);
+  addRetries(server, options);
   server.addHook('onRoute', (route) => addGate(route, options));
   // Close each connection with its response while draining, or the server would wait for connections that clients keep open.
   server.addHook('onSend', (_request, reply, _payload, done) => {
@@ -55,58 +64,78 @@ export function shedLoad(adapter: HttpAdapter, options: SheddingOptions): void {
 }
 
 function addLine(adapter: HttpAdapter, options: SheddingOptions): void {
-  const { gates, health, onRejected } = options;
   const { connections } = adapter;
-  const reject = (reply: FastifyReply, track: TrackName, problem: BookingProblem): void => {
-    if (!isOfQueue(track)) onRejected(problem.code);
-    if (reply.headers(failoverHeaders(problem)).sendErrorPage?.(problem.status)) return;
-    const { headers, body } = rawResponse(problem);
-    const response = reply.hijack().raw;
-    if (health.isDraining) response.setHeader('connection', 'close');
-    response.writeHead(problem.status, headers).end(body, 'latin1');
-  };
   adapter.admit = (request, reply, proceed) => {
     const { socket } = request.raw;
     const since = connections.use(socket, reply.raw);
     const arrivedAt = startedOrders.get(socket);
     startedOrders.delete(socket);
-    if (connections.isOverLimit) reply.raw.shouldKeepAlive = false;
-    const track = trackOf(request, gates);
-    if (track === null) return proceed();
+    const track = trackOf(request, options.gates.hasPlace);
     if (shouldDisconnect(track, adapter)) reply.raw.shouldKeepAlive = false;
-    const isWrite = track.endsWith('writes');
-    if (connections.isOverLimit && track.startsWith('program')) return reject(reply, track, OVERLOADED);
-    const closure = isWrite ? closureOf(options) : null;
-    if (closure !== null) return reject(reply, track, closure);
+    if (track === null) return proceed();
+    request.track = track;
+    const refusal = refusalOf(track, adapter, options);
+    if (refusal !== null) return reject(reply, track, refusal, options);
     if (request.method !== 'GET') arrivals.set(request.raw, arrivedAt ?? performance.now());
-    if (arrivedAt !== undefined) return proceed();
-    const hasLeft = (): boolean => {
-      const isClosed = socket.destroyed || socket.writableEnded;
-      if (isClosed && isWrite) onRejected(ABANDONED);
-      return isClosed;
-    };
-    gates.line.join(track, {
-      // `since` assumes that a connection has waited since the rush began, so a long rush would refuse its last visitors.
-      since: isOfQueue(track) ? performance.now() : since,
-      start() {
-        if (hasLeft()) return false;
-        proceed();
-        return true;
-      },
-      refuse() {
-        if (!hasLeft()) reject(reply, track, OVERLOADED);
-      },
-    });
+    if (arrivedAt === undefined) wait({ reply, track, since, proceed }, options);
+    else proceed();
   };
+}
+
+/** Returns why a request may not even wait, or null. */
+function refusalOf(track: Track, { connections }: HttpAdapter, options: SheddingOptions): BookingProblem | null {
+  if (track.isProgram && connections.isOverLimit) return OVERLOADED;
+  if (!track.isWrite) return null;
+  return options.health.isDraining ? SHUTTING_DOWN : options.gates.reservations.closure();
+}
+
+interface Arrival {
+  readonly reply: FastifyReply;
+  readonly track: Track;
+  /** When the client began to wait, which can be before its connection was accepted. */
+  readonly since: number;
+  readonly proceed: () => void;
+}
+
+function wait({ reply, track, since, proceed }: Arrival, options: SheddingOptions): void {
+  const { socket } = reply.request.raw;
+  const hasLeft = (): boolean => {
+    const isClosed = socket.destroyed || socket.writableEnded;
+    if (isClosed && track.isWrite) options.onRejected(ABANDONED);
+    return isClosed;
+  };
+  options.gates.line.join(track.name, {
+    // `since` assumes that a connection has waited since the rush began, so a long rush would refuse its last visitors.
+    since: track.isOfQueue ? performance.now() : since,
+    start() {
+      if (hasLeft()) return false;
+      proceed();
+      return true;
+    },
+    refuse() {
+      if (!hasLeft()) reject(reply, track, OVERLOADED, options);
+    },
+  });
+}
+
+function reject(reply: FastifyReply, track: Track, problem: BookingProblem, options: SheddingOptions): void {
+  const { gates, health, onRejected } = options;
+  if (!track.isOfQueue) onRejected(problem.code);
+  if (reply.headers(failoverHeaders(problem)).sendErrorPage?.(problem.status)) return;
+  const { headers, body } = rawResponse(problem, gates.retries.secondsFor(problem, track, clientOf(reply.request)));
+  const response = reply.hijack().raw;
+  if (health.isDraining) response.setHeader('connection', 'close');
+  response.writeHead(problem.status, headers).end(body, 'latin1');
 }
 
 /**
  * Visitors in a queue are silent for a long time, and their connections must not replace those of shoppers. But a visitor
  * who may just be getting the turn keeps the connection if a new one would wait behind a rush.
  */
-function shouldDisconnect(track: TrackName, { connections, acceptQueues }: HttpAdapter): boolean {
+function shouldDisconnect(track: Track | null, { connections, acceptQueues }: HttpAdapter): boolean {
+  if (connections.isOverLimit) return true;
   if (!connections.isNearLimit) return false;
-  return track === 'arriving' || (track === 'waiting' && acceptQueues.delayMs < MAX_RECONNECT_MS);
+  return track === TRACKS.arriving || (track === TRACKS.waiting && acceptQueues.delayMs < MAX_RECONNECT_MS);
 }
 
 function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: SheddingOptions): void {
@@ -124,7 +153,10 @@ function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: Shed
         else close(ABANDONED);
         return isOpen;
       },
-      refuse: () => close(connection.write(rawResponse(OVERLOADED).bytes) ? OVERLOADED.code : ABANDONED),
+      refuse() {
+        const seconds = gates.retries.secondsFor(OVERLOADED, TRACKS.program.writes, keyOf(connection));
+        close(connection.write(rawResponse(OVERLOADED, seconds).bytes) ? OVERLOADED.code : ABANDONED);
+      },
     });
   };
   adapter.onConnection = (connection) => {
@@ -132,6 +164,19 @@ function addBareOrders(adapter: HttpAdapter, { gates, health, onRejected }: Shed
       pickOrder(connection, joinLine);
     else connection.serve();
   };
+}
+
+/** Measures how fast each track is served, and lets the problems of the routes name a moment too. */
+function addRetries(server: FastifyInstance, { gates: { retries } }: SheddingOptions): void {
+  server.decorateRequest('track', null);
+  server.decorateReply('scheduleRetry', function (this: FastifyReply, problem: BookingProblem): number | undefined {
+    const { request } = this;
+    return request.track ? retries.secondsFor(problem, request.track, clientOf(request)) : undefined;
+  });
+  server.addHook('onSend', ({ track }, reply, _payload, done) => {
+    if (track && reply.statusCode < 500) retries.countServed(track);
+    done();
+  });
 }
 
 function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOptions): void {
@@ -153,29 +198,4 @@ function addGate(route: RouteOptions, { gates, health, onRejected }: SheddingOpt
       gate.leave();
     }
   };
-}
-
-function closureOf({ gates, health }: SheddingOptions): BookingProblem | null {
-  return health.isDraining ? SHUTTING_DOWN : gates.reservations.closure();
-}
-
-/** Returns null for a request that does not wait. */
-function trackOf(request: FastifyRequest, gates: Gates): TrackName | null {
-  const lane = request.is404 ? 'arriving' : laneOf(request.routeOptions.config);
-  if (lane === 'express') return null;
-  if (lane === 'arriving') return lane;
-  if (lane === 'waiting') return gates.hasPlace(request) ? lane : 'arriving';
-  return `${request.headers.cookie === undefined ? 'program' : lane} ${isReading(request.method) ? 'reads' : 'writes'}`;
-}
-
-function isOfQueue(track: TrackName): boolean {
-  return track === 'waiting' || track === 'arriving';
-}
-
-function laneOf(config: RouteOptions['config']): Lane {
-  return (config?.lane as Lane | undefined) ?? 'shopping';
-}
-
-function isReading(method: string): boolean {
-  return method === 'GET' || method === 'HEAD';
 }
