@@ -8,8 +8,8 @@ export const derivedLevel: Level = {
   defaults: { rate: 0, brokers: 1, transactions: 'on' },
   figures: ['takeoverMs'],
   normalize(settings, external) {
-    if (Object.values(external).some((address) => address !== undefined)) {
-      throw new CommandError('The derived level damages its topics. Unset BROKERS, DATABASE_URL and REDIS_URL.');
+    if (external.brokers !== undefined) {
+      throw new CommandError('The derived level damages its topics. Unset BROKERS.');
     }
     if (Object.keys(configsOf(settings, 'topic')).length > 0) {
       throw new CommandError('The application creates its own topics. Use --broker instead of --topic.');

@@ -22,13 +22,10 @@ it.each([
   expect(() => level.normalize(settingsWith(change), {})).toThrow(message);
 });
 
-it.each([
-  [{ fault: 'flush-redis' }, { redisUrl: 'redis://other' }, 'unset REDIS_URL'],
-  [{ guards: 'none' }, { databaseUrl: 'postgres://other' }, 'unset DATABASE_URL'],
-  [{ fault: 'add-partitions' }, { brokers: 'other:9092' }, 'unset BROKERS'],
-])('%j never damages an external server', (change, external, message) => {
-  expect(() => level.normalize(settingsWith(change), external)).toThrow(message);
-  expect(() => level.normalize(settingsWith({ fault: 'kill-worker' }), external)).not.toThrow();
+it('makes no broker of BROKERS fail, and is not limited by the other stores of the shell', () => {
+  const external = { brokers: 'other:9092', databaseUrl: 'postgres://other', redisUrl: 'redis://other' };
+  expect(() => level.normalize(settingsWith({ fault: 'add-partitions' }), external)).toThrow('unset BROKERS');
+  expect(() => level.normalize(settingsWith({ fault: 'flush-redis', guards: 'none' }), external)).not.toThrow();
 });
 
 it('any setting or fault of the payment provider selects the simulated one', () => {

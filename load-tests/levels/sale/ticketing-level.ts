@@ -110,8 +110,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     ...requested,
     crowd,
     'warm-up': profile === 'fans' ? 0 : requested['warm-up'],
-    // An external database would keep the payments of a provider that is gone.
-    provider: crowd === 'on' && external.databaseUrl === undefined ? 'simulated' : providerOf(requested),
+    provider: crowd === 'on' ? 'simulated' : providerOf(requested),
     web: crowd === 'on' ? 'on' : requested.web,
     replicas: brokers,
     'min-isr': Math.min(requested['min-isr'], brokers),
@@ -135,7 +134,7 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   if (new Set(ofBrokers.map(({ type }) => type === 'broker')).size > 1) {
     throw new CommandError('A fault of a named broker cannot be combined with the faults of leaders and followers.');
   }
-  checkExternal(settings, external);
+  if (external.brokers !== undefined) checkExternalBrokers(settings);
   return settings;
 }
 
@@ -151,27 +150,13 @@ function checkDates({ dates, profile, seats }: Settings): void {
     throw new CommandError('The dates share the seats, so there cannot be fewer --seats than --dates.');
 }
 
-function checkExternal(settings: Settings, external: ExternalServices): void {
-  const victims = saleFaults(settings).map(victimOf);
-  const fault = (victim: string) => victims.includes(victim) && `--fault ${settings.fault}`;
-  const conflicts = {
-    BROKERS:
-      external.brokers &&
-      (fault('broker') ||
-        (settings['replica-distance'] > 0 && '--replica-distance') ||
-        (changesMinIsr(settings) && '--min-isr') ||
-        (settings['session-timeout'] !== SESSION_TIMEOUT_MS && '--session-timeout')),
-    // Rows without events, or with payments at a provider that is gone, would fail every later audit of that database.
-    DATABASE_URL:
-      external.databaseUrl &&
-      (fault('postgres') ||
-        (settings.provider === 'simulated' && 'A simulated --provider') ||
-        (settings.mode === 'sync' && '--mode sync or --guards')),
-    REDIS_URL: external.redisUrl && fault('redis'),
-  };
-  for (const [variable, flag] of Object.entries(conflicts)) {
-    if (flag) throw new CommandError(`${flag} needs a server that the test starts. Remove it, or unset ${variable}.`);
-  }
+function checkExternalBrokers(settings: Settings): void {
+  const flag =
+    (saleFaults(settings).map(victimOf).includes('broker') && `--fault ${settings.fault}`) ||
+    (settings['replica-distance'] > 0 && '--replica-distance') ||
+    (changesMinIsr(settings) && '--min-isr') ||
+    (settings['session-timeout'] !== SESSION_TIMEOUT_MS && '--session-timeout');
+  if (flag) throw new CommandError(`${flag} needs a server that the test starts. Remove it, or unset BROKERS.`);
 }
 
 function notes(cells: readonly Settings[]): readonly string[] {

@@ -5,12 +5,13 @@ import { steadyNow } from '../../../engine/generator/steady-clock.ts';
 import type { DriverCalls } from './driver-calls.ts';
 import { Generator, type GeneratorJob, type GeneratorPorts } from './generator.ts';
 
-/** `prepare` must come before all calls but `ping`. */
+/** `prepare` must come before all calls but `ping` and `setEnvironment`. */
 function createMethods(emit: GeneratorPorts['emit']) {
   let generator: Generator;
   const driver = (): DriverCalls => generator.driver as DriverCalls;
   return {
     ping: () => true,
+    setEnvironment: (variables: NodeJS.ProcessEnv) => void (process.env = variables),
     async prepare(job: GeneratorJob): Promise<void> {
       const now = (): number => steadyNow(job.clockOrigin);
       generator = await Generator.prepare(job, { clock: systemClock, timers: systemTimers, now, emit });

@@ -1,8 +1,10 @@
 /** Provides the shop of each sale: a new one, or the one that the cells of a run share. */
 import { until } from '@seatlog/local-stack';
+import { ticketingTopics } from '@seatlog/provisioning';
 import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { SubjectContext } from '../../../engine/runner/subject.ts';
+import { borrowCluster } from './borrowed-cluster.ts';
 import { connectTo, groupsOf } from './order-log.ts';
 import { setSwitches } from './api-switches.ts';
 import { readTour } from '../venue.ts';
@@ -44,7 +46,6 @@ export class SaleShops implements AsyncDisposable {
 
   async open(settings: Settings): Promise<SaleShop> {
     const { load, cells } = this.#context.plan;
-    // Unique, because external servers keep the events of earlier sales.
     const eventId = `sale-${Date.now().toString(36)}`;
     const needsOwnHall = load?.event !== undefined || load?.findsLimit === true;
     if (!needsOwnHall && sharesShop(cells.map((cell) => cell.settings))) return this.#openShared(eventId, settings);
@@ -54,9 +55,13 @@ export class SaleShops implements AsyncDisposable {
       load,
       load?.event === undefined ? undefined : readTour(load.event, eventId, settings.dates, MAX_SEATS),
     );
-    const stack = await startSaleStack(this.#context, settings, [venues]);
+    await using starting = new AsyncDisposableStack();
+    const topics = ticketingTopics(1).map(({ name }) => name);
+    starting.use(await borrowCluster(this.#context, topics));
+    const stack = starting.use(await startSaleStack(this.#context, settings, [venues]));
+    const started = starting.move();
     const applySettings = (): Promise<void> => this.#waitForWorkers(stack, settings.workers);
-    return { stack, venues, sharing: 'none', applySettings, [Symbol.asyncDispose]: () => stack.stop() };
+    return { stack, venues, sharing: 'none', applySettings, [Symbol.asyncDispose]: () => started.disposeAsync() };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -73,7 +73,10 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
   };
 }
 
-/** The brokers, PostgreSQL and Redis are the same for the shop and for a user's own service. */
+/**
+ * The brokers, PostgreSQL and Redis are the same for the shop and for a user's own service. `DATABASE_URL` and `REDIS_URL`
+ * of the shell do not apply, because they may name the stores of a real shop.
+ */
 export function serverOptions(context: SubjectContext, settings: Settings): Omit<StackOptions, 'steps'> {
   const { plan, dataDirectory, external, signal } = context;
   const cells = plan.cells.map((cell) => cell.settings);
@@ -81,7 +84,7 @@ export function serverOptions(context: SubjectContext, settings: Settings): Omit
     dataDirectory,
     fresh: true,
     temporary: true,
-    external,
+    external: external.brokers === undefined ? {} : { brokers: external.brokers },
     signal,
     brokers: settings.brokers,
     proxied: needs(cells, 'proxies'),
@@ -220,6 +223,6 @@ export function sharesShop(cells: readonly Settings[]): boolean {
     first.web === 'off' &&
     saleFaults(first).every((each) => each.type === 'broker' && HARMLESS_FAULTS.has(each.fault.type)) &&
     sum(cells.map(({ rate, seconds }) => Number(rate) * seconds)) <= MAX_ORDERS &&
-    Object.values(externalServices()).every((server) => server === undefined)
+    externalServices().brokers === undefined
   );
 }

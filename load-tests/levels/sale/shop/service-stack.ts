@@ -7,6 +7,7 @@ import { type Service, SET_UP } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../../engine/runner/subject.ts';
 import { serviceProcesses } from '../faults/sale-faults.ts';
+import { borrowCluster } from './borrowed-cluster.ts';
 import { connectTo } from './order-log.ts';
 import { serverOptions } from './sale-stack.ts';
 import type { StartSteps } from './start-steps.ts';
@@ -35,9 +36,11 @@ export class ServiceStack implements AsyncDisposable {
   /** Rejects when a process of the service exits. */
   readonly crash = this.#crash.promise;
   readonly #stopping = new AbortController();
-  #removeCreated = (): Promise<void> => Promise.resolve();
+  #borrowed: AsyncDisposable | null = null;
 
   static async open(context: SubjectContext, settings: Settings, service: Service): Promise<ServiceStack> {
+    const { topic, group } = context.plan.load ?? {};
+    const borrowed = await borrowCluster(context, topic === undefined ? [] : [topic], group);
     const port = await freePort();
     const options = serverOptions(context, settings);
     const brokerProperties = {
@@ -51,7 +54,9 @@ export class ServiceStack implements AsyncDisposable {
     const onProgress: typeof options.onProgress = (progress) =>
       /^(migrations|topics|seed)$/.test(progress.step) || options.onProgress?.(progress);
     const servers = await startServers({ ...options, brokerProperties, onProgress });
-    return new ServiceStack(context, settings, service, servers, port);
+    const stack = new ServiceStack(context, settings, service, servers, port);
+    stack.#borrowed = borrowed;
+    return stack;
   }
 
   constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
@@ -67,14 +72,26 @@ export class ServiceStack implements AsyncDisposable {
     this.#crash.promise.catch(() => undefined);
   }
 
+  /** That of the shell, with the servers of the test. Variables such as `PGHOST` would name another database. */
+  get environment(): NodeJS.ProcessEnv {
+    const { brokers, databaseUrl, redisUrl } = this.endpoints;
+    return {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^PG[A-Z]/.test(name))),
+      BROKERS: brokers,
+      // Some libraries, such as SQLAlchemy, take only the long scheme.
+      DATABASE_URL: databaseUrl.replace(/^postgres:/, 'postgresql:'),
+      REDIS_URL: redisUrl,
+    };
+  }
+
   /** Runs the set-up, starts the processes, and resolves when the API accepts connections. */
   async start(steps: StartSteps): Promise<void> {
-    if (this.cluster === null) await this.#noteExisting();
     if (SET_UP in this.#service.commands) {
       const setUp = await this.#run(SET_UP, SET_UP);
       const exit = await steps.wait(`${SET_UP} to exit`, setUp.exited, [setUp]);
       if (exit.code !== 0) throw new SetUpError(`${SET_UP} exited with ${exitText(exit)}.\n${lastLines(setUp)}`);
     }
+    await this.#createTopic();
     for (const [name, command] of serviceProcesses(this.#settings)) {
       const process = await this.#run(name, command);
       this.processes.set(name, process);
@@ -109,18 +126,14 @@ export class ServiceStack implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#own.map((process) => process.stop()));
-    await this.#removeCreated();
+    await this.#borrowed?.[Symbol.asyncDispose]();
     await this.#servers[Symbol.asyncDispose]();
   }
 
   async #run(name: string, command: string): Promise<CommandProcess> {
-    const { brokers, databaseUrl, redisUrl } = this.endpoints;
     const commandLine = this.#service.commands[command] ?? '';
     const environment = {
-      ...process.env,
-      BROKERS: brokers,
-      DATABASE_URL: databaseUrl,
-      REDIS_URL: redisUrl,
+      ...this.environment,
       // Some frameworks listen in every process, so each gets a port of its own.
       PORT: name === 'api' ? new URL(this.url).port : String(await freePort()),
       ACKS: this.#settings.acks,
@@ -136,18 +149,11 @@ export class ServiceStack implements AsyncDisposable {
     return child.start();
   }
 
-  /** The next test needs a new topic, also on external brokers. So a test deletes what it has created, and only that. */
-  async #noteExisting(): Promise<void> {
-    const { topic, group } = this.#context.plan.load ?? {};
-    if (topic === undefined) return;
+  /** Consumers on librdkafka create no topic, and the workers must join before the first order. */
+  async #createTopic(): Promise<void> {
+    const name = this.#context.plan.load?.topic;
+    if (name === undefined) return;
     await using client = connectTo(this.endpoints.brokers);
-    if ((await client.admin().listTopics()).some(({ name }) => name === topic)) return;
-    const isNewGroup = (await client.admin().listGroups()).every(({ groupId }) => groupId !== group);
-    this.#removeCreated = async () => {
-      await using later = connectTo(this.endpoints.brokers);
-      // A failed set-up has created neither.
-      const groups = group !== undefined && isNewGroup ? [group] : [];
-      await Promise.allSettled([later.admin().deleteGroups(groups), later.admin().deleteTopics([topic])]);
-    };
+    await client.admin().createTopics([{ name, partitions: this.#settings.partitions }], { ifNotExists: true });
   }
 }

@@ -1,6 +1,6 @@
 /** One sale in a temporary shop, from the opening order to the audit of its stores. */
 import { Journal, type JournalEntry, waitUntilIdle } from '@seatlog/audit';
-import { eventIdOf, reservationEvents } from '@seatlog/booking';
+import { eventIdOf } from '@seatlog/booking';
 import { query, until } from '@seatlog/local-stack';
 import { systemSleep } from '@seatlog/runtime';
 import { BookingApi, isTerminal } from '@seatlog/shop-client';
@@ -15,7 +15,6 @@ import type { LoadResult } from '../buyers/generator.ts';
 import { profiles } from '../buyers/profiles.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
-import { checkPartitions, connectTo } from '../shop/order-log.ts';
 import { statusInShop } from '../observers/order-status.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { ShopObserver } from '../observers/shop-observer.ts';
@@ -85,11 +84,7 @@ export class ShopTrial extends SaleTrial {
   async open(): Promise<void> {
     const { settings, seed, context } = this;
     const { venues, sharing } = this.#shop;
-    const { bookingApiUrl, databaseUrl, brokers } = this.#endpoints;
-    if (context.external.brokers !== undefined) {
-      await using client = connectTo(brokers);
-      await checkPartitions(client, reservationEvents.name, settings.partitions, 'Delete the topic');
-    }
+    const { bookingApiUrl, databaseUrl } = this.#endpoints;
     if (settings.guards === 'none') await query(databaseUrl, 'DROP INDEX reservations_one_live_per_seat');
     await Promise.all(Object.values(venues).map((one) => placeOpeningOrder(bookingApiUrl, one, this.#openingOrders)));
     for (const eventId of this.sale.eventIds.slice(1))
