@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -20,11 +21,22 @@ async function start(commandLine: string) {
   onTestFinished(() => void command.kill());
   const child = await until('the child runs', () => Number(readFileSync(join(dataDirectory, 'child'), 'utf8')) || null);
   const childEnded = () => until('the child has ended', () => processStartTime(child) === undefined);
-  return { command, childEnded };
+  return { command, child, childEnded };
 }
 
 it.each(['kill', 'stop'] as const)('%s ends the children of a command', async (how) => {
   const { command, childEnded } = await start(FORKING);
+  await command[how]();
+  expect(await childEnded()).toBe(true);
+});
+
+it.each(['kill', 'stop'] as const)('a pause and a %s reach a child in a process group of its own', async (how) => {
+  const script = `const { pid } = child_process.spawn('sleep', ['600'], { detached: true }); fs.writeFileSync('child', String(pid))`;
+  const { command, child, childEnded } = await start(`node -e "${script}"`);
+  command.kill('SIGSTOP');
+  await until('the child stands still', () =>
+    String(execFileSync('ps', ['-o', 'stat=', '-p', String(child)])).includes('T'),
+  );
   await command[how]();
   expect(await childEnded()).toBe(true);
 });

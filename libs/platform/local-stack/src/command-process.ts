@@ -1,7 +1,8 @@
 /**
  * A command line of a user, which a shell runs. Programs such as `npm` or `go run` start the real one as a child, so
- * every signal goes to the whole process group, and nothing of that group outlives the shell.
+ * every signal goes to the process groups of all descendants, and nothing of them outlives the shell.
  */
+import { spawnSync } from 'node:child_process';
 import { guard } from './exit-guard.ts';
 import { type ProcessExit, type ProcessSpecification, StackProcess } from './managed-process.ts';
 import { until } from './until.ts';
@@ -20,6 +21,8 @@ export interface CommandSpecification
 /** `start` resolves as soon as the shell runs. */
 export class CommandProcess extends StackProcess {
   #stopping: Promise<ProcessExit> | undefined;
+  /** As of the last signal. */
+  #groups: readonly number[] = [];
 
   constructor({ commandLine, ...specification }: CommandSpecification) {
     super({
@@ -32,7 +35,11 @@ export class CommandProcess extends StackProcess {
   }
 
   override kill(signal: NodeJS.Signals = 'SIGKILL'): boolean {
-    return this.isRunning && signalGroup(this.pid, signal);
+    if (!this.isRunning) return false;
+    this.#groups = [...new Set([...groupsBelow(this.pid), ...this.#groups])].filter((group) =>
+      signalGroup(group, signal),
+    );
+    return this.#groups.length > 0;
   }
 
   override stop(): Promise<ProcessExit> {
@@ -42,16 +49,18 @@ export class CommandProcess extends StackProcess {
 
   /** A shell ends at once, while its children may still be shutting down. */
   async #stopGroup(): Promise<ProcessExit> {
-    const { pid } = this;
     const exit = await super.stop();
-    await until('the group has ended', () => !signalGroup(pid, 0), { timeoutMs: STOP_WITHIN_MS }).catch(() =>
-      signalGroup(pid, 'SIGKILL'),
-    );
+    const groups = this.#groups;
+    const haveEnded = (): boolean => !groups.some((group) => signalGroup(group, 0));
+    await until('the groups have ended', haveEnded, { timeoutMs: STOP_WITHIN_MS }).catch(() => {
+      for (const group of groups) signalGroup(group, 'SIGKILL');
+    });
     return exit;
   }
 
   #guardGroup(): void {
     const { pid } = this;
+    this.#groups = [];
     const release = guard(-pid, 'SIGKILL');
     void this.exited.then(async () => {
       if (this.#stopping === undefined) signalGroup(pid, 'SIGKILL');
@@ -59,6 +68,16 @@ export class CommandProcess extends StackProcess {
       release();
     });
   }
+}
+
+/** Returns the group that `leader` leads, and those of its descendants. pnpm, for example, gives each script its own. */
+function groupsBelow(leader: number): number[] {
+  const { output } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='], { encoding: 'utf8' });
+  const rows = (output?.[1] ?? '').matchAll(/(\d+) +(\d+) +(\d+)/g).map((row) => row.slice(1).map(Number));
+  const children = Map.groupBy(rows, ([, parent]) => parent);
+  const below = (parent: number): number[] =>
+    (children.get(parent) ?? []).flatMap(([pid = -1, , group = leader]) => [group, ...below(pid)]);
+  return [leader, ...below(leader)];
 }
 
 /** Returns false if the group has no process. */
