@@ -9,21 +9,26 @@ export async function readEndOffsets(client: KafkaClient, topic: string): Promis
   return (await client.admin().listOffsets(partitions, 'latest')).map(({ offset }) => offset ?? 0);
 }
 
-/** Reads the committed records from offset 0 to the end offsets. Rejects if that is not possible, as after retention. */
+/** Reads the committed records up to the end offsets. Rejects if that is not possible, as after retention. */
 export async function readToEnd(
   client: KafkaClient,
   topic: string,
   endOffsets: readonly number[],
   onBatch: (batch: ConsumedBatch) => void,
+  startOffsets: readonly number[] = [],
 ): Promise<void> {
-  const ends = endOffsets.map((offset, partition) => ({ topic, partition, offset })).filter(({ offset }) => offset > 0);
+  const startOf = (partition: number): number => startOffsets[partition] ?? 0;
+  const ends = endOffsets
+    .map((offset, partition) => ({ topic, partition, offset }))
+    .filter(({ partition, offset }) => offset > startOf(partition));
+  if (ends.length === 0) return;
   await using consumer = client.consumer({
     isolationLevel: 'read_committed',
     autoOffsetReset: 'none',
     maxPollRecords: 5000,
     fetchMaxWaitMs: 10,
   });
-  consumer.assign(ends.map(({ partition }) => ({ topic, partition, offset: 0 })));
+  consumer.assign(ends.map(({ partition }) => ({ topic, partition, offset: startOf(partition) })));
   const late = new AbortController();
   using _deadline = setTimeout(() => late.abort(new Error(`${topic} could not be read completely`)), READ_TIMEOUT_MS);
   for await (const batch of batchesUntil(consumer, ends, { signal: late.signal })) onBatch(batch);

@@ -3,7 +3,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
 /** Accepts every order, and rejects it if its seat is sold. */
@@ -54,11 +54,30 @@ it('L28 retries a failed request with its key', async () => {
 
 it.each([
   ['sells a seat twice', 'sold.add(seat);', '', /4 seats were sold twice/],
-  ['loses an order', 'if (!orders', "if (!buyer.endsWith('-7') && !orders", /1 accepted order was lost/],
+  [
+    'loses an order',
+    'if (!orders',
+    "if (!buyer.endsWith('-7') && !orders",
+    /^1 order had no decision when nothing had moved for 1 s/,
+  ],
   ['ignores the key', 'if (!orders', 'key = crypto.randomUUID(); if (!orders', /4 orders came from repeating/],
+  [
+    'refuses a repeated request',
+    'if (!orders',
+    'if (orders.has(key)) return null; if (!orders',
+    /In 4 cases, the service refused a repeated request/,
+  ],
 ])('L29 fails a service that %s', async (_, from, to, sentence) => {
   const { code, result } = await load(DRIVER.replace(from, to), TARGET);
   expect([code, result.problems]).toEqual([1, [expect.stringMatching(sentence)]]);
+});
+
+it('L29 fails the buyers whose free seats are refused', async () => {
+  const { code, result } = await load(
+    DRIVER.replace('if (!orders', "if (buyer.endsWith('-7')) return null; if (!orders"),
+    TARGET,
+  );
+  expect([code, result.failures]).toMatchObject([99, [{ reason: 'FREE_SEAT_REFUSED', buyers: 1 }]]);
 });
 
 it('L30 ends before the sale if the driver blocks its process', async () => {
@@ -66,12 +85,18 @@ it('L30 ends before the sale if the driver blocks its process', async () => {
   expect([code, stderr]).toEqual([2, expect.stringContaining('The driver has blocked its process')]);
 });
 
-it('L27 L30 announces its commands, and ends the whole study with the log of one that exits', async () => {
+it('L27 L30 announces its commands, gives them no store of the shell, and ends the whole study with the log of one that exits', async () => {
   const service = `service:
   set-up: test ! -e ran && touch ran
-  api: echo "no module, with $PARTITIONS partitions and acks=$ACKS"; exit 3
+  api: echo "no module, with $PARTITIONS partitions and acks=$ACKS in $PGHOST\${DATABASE_URL%%:*}"; exit 3
 questions: { first: { partitions: 2 }, second: {} }`;
+  // No server listens there, so the study would fail earlier if it used them.
+  vi.stubEnv('DATABASE_URL', 'postgres://127.0.0.1:1/real').stubEnv('REDIS_URL', 'redis://127.0.0.1:1');
+  vi.stubEnv('PGHOST', 'real');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const { code, stderr, folder } = await load(DRIVER, service);
   expect([code, existsSync(join(folder, 'ran'))]).toEqual([2, true]);
-  expect(stderr).toMatch(/^.*runs these commands.*api exited with code 3.*no module, with 2 partitions and acks=all/s);
+  expect(stderr).toMatch(
+    /^.*runs these commands.*api exited with code 3.*no module, with 2 partitions and acks=all in postgresql/s,
+  );
 });

@@ -20,6 +20,8 @@ import { STALL_MS, stallDatabase } from './stall-database.ts';
 const STOPPED_MS = 2000;
 /** Lets a restarted process get back to work before it is killed again. */
 const MIN_UPTIME_MS = 1000;
+/** How long a process that was killed without a time is watched for a sign of life. */
+const PROBE_MS = 500;
 
 interface Injected extends Span {
   readonly fault: SaleFault;
@@ -32,6 +34,8 @@ interface Victims extends Pick<Stack, 'processes' | 'cluster'> {
 export class FaultInjector implements Disposable {
   onMessage: (message: string) => void = () => undefined;
   beforeWorkerDies = (): Promise<void> => Promise.resolve();
+  /** Returns whether a process shows a sign of life before the signal aborts, although it is paused or killed. */
+  isAlive = (_name: string, _signal: AbortSignal): Promise<boolean> => Promise.resolve(false);
   /** Call it with the number of fans who have bought so far. */
   onBought: (fans: number) => void = () => undefined;
   readonly problems: string[] = [];
@@ -100,11 +104,11 @@ export class FaultInjector implements Disposable {
     const missed: SaleFault[] = [];
     const injectInOrder = async (faults: readonly SaleFault[]): Promise<void> => {
       for (const [index, fault] of faults.entries()) {
-        const isRepetition = index > 0 && fault.type !== 'broker';
-        const due = this.#sleep(Math.max(fault.atMs - elapsedMs(), isRepetition ? MIN_UPTIME_MS : 0));
+        const needsUptime = index > 0 && fault.type !== 'broker';
+        const due = this.#sleep(Math.max(fault.atMs - elapsedMs(), needsUptime ? MIN_UPTIME_MS : 0));
         const isAfterArrivals = fault.atMs >= durationMs;
         const hasEnded = await Promise.race([due.then(() => false), ended.then(() => true)]);
-        if (hasEnded && (isRepetition || isAfterArrivals)) {
+        if (hasEnded && (fault.isRepetition || isAfterArrivals)) {
           if (isAfterArrivals) missed.push(fault);
           return this.#print('the load has ended before the remaining faults');
         }
@@ -176,9 +180,10 @@ export class FaultInjector implements Disposable {
     };
     this.#print(`pause ${name}`);
     paused.pause();
+    if (paused.status.state !== 'paused') this.problems.push(`The pause did not reach ${name}, which was not running.`);
     try {
       signalChildren('-STOP');
-      await this.#sleep(ms);
+      await this.#keepAway(name, ms);
     } finally {
       paused.resume();
       signalChildren('-CONT');
@@ -190,9 +195,20 @@ export class FaultInjector implements Disposable {
     const process = this.#processNamed(name);
     this.#print(`${how} ${name}`);
     await process[how]();
-    await this.#sleep(downMs);
+    await this.#keepAway(name, downMs);
     process.start();
     await until(`${name} runs again`, () => process.status.state === 'running', { signal: this.#stopping.signal });
+  }
+
+  async #keepAway(name: string, ms: number): Promise<void> {
+    const [isAlive] = await Promise.all([
+      this.isAlive(name, AbortSignal.timeout(Math.ceil(ms) || PROBE_MS)),
+      this.#sleep(ms),
+    ]);
+    if (isAlive)
+      this.problems.push(
+        `The fault did not reach ${name}, which went on working. No signal reaches what a daemon starts, as with docker run.`,
+      );
   }
 
   async #stallDatabase(): Promise<void> {

@@ -13,7 +13,12 @@ type Action =
   | { readonly type: ProcessAction; readonly process: string; readonly forMs?: number };
 
 /** `atMs` is the earliest start, since the start of the measurement. `name` is the step without its time. */
-export type SaleFault = Action & { readonly name: string; readonly atMs: number };
+export type SaleFault = Action & {
+  readonly name: string;
+  readonly atMs: number;
+  /** It repeats the previous fault, as in `kill-worker:5`, for as long as the sale lasts. */
+  readonly isRepetition?: true;
+};
 
 /** A sale writes too little to put a follower megabytes behind, so it holds followers for a time. */
 const DEFAULT_HOLD = '1s';
@@ -55,7 +60,12 @@ export function saleFaults(settings: Settings): readonly SaleFault[] {
     if (isOfBrokers) previousMs = firstMs;
     const intervalMs = (firstMs < durationMs ? durationMs - firstMs : durationMs) / (actions.length + 1);
     const name = step.argument === null || actions.length > 1 ? step.name : `${step.name}:${step.argument}`;
-    return actions.map((action, index) => ({ ...action, name, atMs: firstMs + index * intervalMs }));
+    return actions.map((action, index) => ({
+      ...action,
+      name,
+      atMs: firstMs + index * intervalMs,
+      ...(index > 0 && !isOfBrokers && { isRepetition: true as const }),
+    }));
   });
   return faults.sort((a, b) => a.atMs - b.atMs);
 }

@@ -1,12 +1,15 @@
 /** Watches the topic and the group of a user's own service. Without their names, it sees nothing. */
 import type { KafkaClient } from '@seatlog/kafka-client';
+import { until } from '@seatlog/local-stack';
 import { abortable, systemSleep } from '@seatlog/runtime';
 import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { Partition } from '../../../engine/run-folder/sale-facts.ts';
 import { sum } from '../../../engine/statistics/sum.ts';
 import { readEndOffsets } from '../../checks/read-to-end.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
+import type { AcceptedOrder } from '../buyers/buyers.ts';
 import { BrokerObserver } from './broker-observer.ts';
+import { LogAudit } from './log-audit.ts';
 import { connectTo } from '../shop/order-log.ts';
 import type { SaleObserver } from './shop-observer.ts';
 
@@ -46,14 +49,23 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     return abortable(readEndOffsets(this.client, topic), AbortSignal.timeout(LIMIT.timeoutMs)).catch(() => null);
   }
 
-  /** Returns the records that the group has not committed, or null if they cannot be seen. */
-  async unreadRecords(): Promise<number | null> {
+  /** Returns null without brokers. */
+  audit(orders: readonly AcceptedOrder[], ownsCluster: boolean): LogAudit | null {
     const { topic, group } = this.#names;
-    if (group === undefined || this.client === undefined) return null;
-    const read = Promise.all([this.client.admin().fetchOffsets(group, LIMIT), this.endOffsets()]);
-    const [committed = [], ends] = await read.catch(() => []);
-    const offsets = new Map(committed.flatMap((one) => (one.topic === topic ? [[one.partition, one.offset]] : [])));
-    return ends ? sum(ends.map((end, partition) => Math.max(0, end - (offsets.get(partition) ?? 0)))) : null;
+    const scope = { topic, group, firstOffsets: this.#firstOffsets ?? [], ownsCluster };
+    return this.client ? new LogAudit(this.client, scope, orders) : null;
+  }
+
+  /** Resolves with true when the group commits a record that is written from now on, and with false if it has several members. */
+  async untilOnlyMemberReads(signal: AbortSignal): Promise<boolean> {
+    const { group } = this.#names;
+    const ends = await this.endOffsets();
+    if (ends === null || group === undefined) return false;
+    const [description] = (await this.client?.admin().describeGroups([group])) ?? [];
+    if (description?.members.length !== 1) return false;
+    const isAhead = (offset: number, partition: number): boolean => offset > (ends[partition] ?? Infinity);
+    const hasRead = async () => (await this.#committed())?.some(isAhead);
+    return until('the group reads', hasRead, { intervalMs: 100, timeoutMs: Infinity, signal });
   }
 
   /** Counts the records since `start`. */
@@ -71,9 +83,23 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     await Promise.allSettled([this.client?.close(LIMIT), this.#brokers?.[Symbol.asyncDispose]()]);
   }
 
+  /** By partition. Returns null if they cannot be seen. */
+  async #committed(): Promise<readonly number[] | null> {
+    const { topic, group } = this.#names;
+    if (group === undefined || this.client === undefined) return null;
+    const all = await this.client
+      .admin()
+      .fetchOffsets(group, LIMIT)
+      .catch(() => null);
+    const offsets: number[] = [];
+    for (const one of all ?? []) if (one.topic === topic) offsets[one.partition] = one.offset ?? 0;
+    return all && offsets;
+  }
+
   async #sampleLag(): Promise<void> {
     for (;;) {
-      this.lag = await this.unreadRecords();
+      const [committed, ends] = await Promise.all([this.#committed(), this.endOffsets()]);
+      this.lag = committed && ends && sum(ends.map((end, partition) => Math.max(0, end - (committed[partition] ?? 0))));
       await systemSleep(INTERVAL_MS, this.#stopping.signal);
     }
   }

@@ -1,6 +1,5 @@
 /** Questions to the brokers about the topic of the orders and its workers, in the shop and in a user's own service. */
 import { type KafkaClient, securityFromEnvironment } from '@seatlog/kafka-client';
-import { SetUpError } from '../../../engine/runner/subject.ts';
 import { createQuietClient } from '../../faults/quiet-client.ts';
 
 /** So that the test notices at once when a broker is back. */
@@ -18,17 +17,4 @@ export async function groupsOf(client: KafkaClient, workers: (members: number) =
   return groups.flatMap(({ groupId, state, members }) =>
     state === 'Stable' && workers(members.length) ? groupId : [],
   );
-}
-
-/** Throws if the topic has another number of partitions than the test. Returns its replication factor. */
-export async function checkPartitions(
-  client: KafkaClient,
-  topic: string,
-  count: number,
-  remedy: string,
-): Promise<number> {
-  const partitions = (await client.admin().describeTopics([topic]))[0]?.partitions ?? [];
-  const { length } = partitions;
-  if (length === count) return partitions[0]?.replicas.length ?? 0;
-  throw new SetUpError(`${topic} has ${length} partitions, not ${count}. ${remedy}, or use --partitions ${length}.`);
 }

@@ -109,7 +109,7 @@ it.concurrent('L30 refuses a topic or a group that the service does not use', as
     ),
   );
   expect(messages).toEqual([
-    expect.stringMatching(/there is no topic order\. .* The brokers have: .*orders/),
+    expect.stringMatching(/order has no record\. .* The brokers have: .*orders/),
     expect.stringContaining('mails has no record'),
     expect.stringContaining('there is no group workers'),
   ]);

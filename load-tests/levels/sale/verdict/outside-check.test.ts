@@ -46,18 +46,10 @@ it('L29 finds a seat that two buyers have, even if both got the same id', () => 
   expect(oversold).toMatchObject({ found: 1, examples: [expect.stringContaining('seat 1 ')] });
 });
 
-it('L29 counts an order that stays pending as lost, and says what it saw', () => {
-  expect(outsideVerdict([order('ann', '1', 'PENDING')], [], { lostWhen: 'all was quiet' })).toMatchObject({
-    verdict: { lost: { found: 1, examples: ['order ann for seat 1 was still pending when all was quiet'] } },
-    lostOrderIds: new Set(['ann']),
-    violations: [],
-  });
-});
-
 it('L29 claims no loss while an order may wait in the log, or if its status cannot be read', () => {
   for (const { verdict, violations } of [
     outsideVerdict([order('ann', '1', 'PENDING')], []),
-    outsideVerdict([order('ann', '1', 'UNKNOWN')], [], { lostWhen: 'all was quiet' }),
+    outsideVerdict([order('ann', '1', 'UNKNOWN')], []),
   ])
     expect([verdict.lost?.found, violations.length]).toEqual([null, 1]);
 });

@@ -11,12 +11,33 @@ export const CHECK_CONNECTIONS = 32;
 const POLL_INTERVAL_MS = 250;
 const MAX_NAMED = 3;
 
+/** Returns a clause that says what the test saw, if the order is lost. */
+type LossOf = (order: SeenOrder) => string | false;
+
+/** What the test knows about a user's own service, beside the status of its orders. */
+interface Knowledge {
+  readonly lossOf?: LossOf;
+  /** An order without a decision is then known not to be lost. */
+  readonly seesLog?: boolean;
+  readonly expectedLoss?: Expectation;
+  /** Replaces the sentence about the orders without a decision. */
+  readonly stillOpen?: (orders: readonly SeenOrder[]) => string;
+  /** Orders of the test itself, which count only for seats that are sold twice. */
+  readonly rivals?: readonly SeenOrder[];
+}
+
 const hasEnded = ({ status, isCancelled }: SeenOrder): boolean =>
   isTerminal(status) && !(isCancelled === true && status === 'CONFIRMED');
 const isUnknown = ({ status }: SeenOrder): boolean => status === 'UNKNOWN';
 const isRevoked = ({ wasConfirmed, status }: SeenOrder): boolean =>
   wasConfirmed === true && (status === 'PENDING' || status === 'REJECTED');
-const nameOf = ({ orderId, seatIds }: SeenOrder): string => `order ${orderId} for seat ${seatIds.join(' and ')}`;
+export const nameOf = ({ orderId, seatIds }: SeenOrder): string => `order ${orderId} for seat ${seatIds.join(' and ')}`;
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Returns no sentence if nothing was found. */
+export function sentence(found: readonly SeenOrder[], what: string, example: LossOf = nameOf): string[] {
+  return found[0] ? [`${counted(found.length, 'order')} ${what}. For example: ${example(found[0])}.`] : [];
+}
 
 /**
  * Reads the last status of every order. Polls them until all have ended, or none has for `waitMs`. Waits `silenceMs`
@@ -71,24 +92,17 @@ export async function checkSeatMaps(
   return [];
 }
 
-/**
- * Pure. From outside, a lost order of a shop looks like one that waits in the log, until the shop rejects it as incomplete.
- * With `lostWhen`, which says what the test saw, an order that is still pending counts as lost too.
- */
+/** Pure. From outside, a lost order of a shop looks like one that waits in the log, until the shop rejects it as incomplete. */
 export function outsideVerdict(
   orders: readonly SeenOrder[],
   otherViolations: readonly string[],
-  {
-    lostWhen,
-    expectedLoss = 'none',
-  }: { readonly lostWhen?: string | undefined; readonly expectedLoss?: Expectation } = {},
+  known: Knowledge = {},
 ): Checked {
+  const { seesLog = false, expectedLoss = 'none', stillOpen = notConfirmedSentence, rivals = [] } = known;
   const lossOf = (order: SeenOrder): string | false => {
     if (order.reason === 'INCOMPLETE') return `${nameOf(order)} was accepted, and rejected because the log lost it`;
     if (isRevoked(order)) return `${nameOf(order)} was confirmed, and ${order.status.toLowerCase()} at the end`;
-    return (
-      lostWhen !== undefined && order.status === 'PENDING' && `${nameOf(order)} was still pending when ${lostWhen}`
-    );
+    return known.lossOf?.(order) ?? false;
   };
   const outcome = (examples: readonly string[], expected: Expectation): Outcome => ({
     found: examples.length,
@@ -96,10 +110,6 @@ export function outsideVerdict(
     expected,
     examples: examples.slice(0, MAX_EXAMPLES),
   });
-  const sentence = (found: readonly SeenOrder[], what: string, example: typeof lossOf = nameOf): string[] =>
-    found[0]
-      ? [`${found.length} ${found.length === 1 ? 'order' : 'orders'} ${what}. For example: ${example(found[0])}.`]
-      : [];
   const ofBuyers = orders.filter(({ isOfRepeat }) => !isOfRepeat);
   const lost = ofBuyers.filter(lossOf);
   const unknown = orders.filter(isUnknown);
@@ -115,17 +125,13 @@ export function outsideVerdict(
       lateRejections: orders.filter(({ status }) => status === 'REJECTED').length,
     },
     verdict: {
-      lost: lost.length === 0 && open.length + unknown.length > 0 ? { ...losses, found: null } : losses,
-      oversold: outcome(doubleSales(ofBuyers), 'none'),
+      lost: !seesLog && lost.length === 0 && open.length + unknown.length > 0 ? { ...losses, found: null } : losses,
+      oversold: outcome(doubleSales([...ofBuyers, ...rivals]), 'none'),
     },
     violations: [
-      ...(open.length === 0 ? [] : [notConfirmedSentence(open)]),
+      ...(open.length === 0 ? [] : [stillOpen(open)]),
       ...sentence(unknown, `had no status at the end, because ${problem}`),
       ...sentence(orders.filter(isRevoked), 'did not stay confirmed', lossOf),
-      ...sentence(
-        orders.filter(({ isOfRepeat }) => isOfRepeat),
-        'came from repeating a request, whose key already had an order with another id',
-      ),
       ...otherViolations,
     ],
   };

@@ -11,7 +11,7 @@ import { saleFaults, victimOf } from '../faults/sale-faults.ts';
 import type { Venue } from '../venue.ts';
 
 /** The result of a check of a sale. */
-export interface Checked extends Pick<Measurement, 'verdict' | 'violations' | 'check' | 'unfinished'> {
+export interface Checked extends Pick<Measurement, 'verdict' | 'violations' | 'unchecked' | 'check' | 'unfinished'> {
   readonly lostOrderIds?: ReadonlySet<string> | undefined;
   readonly figures?: Measurement['figures'];
 }
