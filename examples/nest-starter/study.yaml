@@ -9,42 +9,50 @@ service:
 topic: tickets.orders
 group: tickets.worker
 
+# Everything from here on fits any service that has an `api` and a `worker`.
 rate: 20
-seconds: 6
+seconds: 4
 warm-up: 0
 seed: 1
 partitions: 1
-# The buyers outwait each fault, so only a lost order or a seat that is sold twice should decide.
+# The buyers outwait each fault, and each must get a response. So the verdict does not depend on the machine's speed.
 patience: 60s
-threshold: confirmP99Ms<2m
-# The worker commits after it has decided, so an order that is still pending this much later is lost.
-settle: 4s
+threshold: [failedBuyers<1, confirmP99Ms<3m]
 
 questions:
-  # Only one worker reads a partition, and it decides 10 orders per second.
+  # Only one worker reads a partition, and it decides 5 orders per second.
   partitions:
-    question: How many partitions confirm more than 20 orders per second?
-    partitions: [1, 2, 4]
+    question: How many partitions confirm more than 7 orders per second?
+    partitions: [1, 4]
     workers: 4
-    work-per-seat: 100ms
-    rate: 30
-    seconds: 5
-    threshold: confirmedPerSecond>20
+    work-per-seat: 200ms
+    rate: 16
+    threshold: [failedBuyers<1, confirmedPerSecond>7]
 
   # The followers get no data for a second, and then their leader dies.
   acks:
     question: Which acks lose no order when the leader is killed?
     acks: [1, all]
-    seconds: 4
     fault: [hold-followers@1s, kill-leader]
+    # Shortens the wait for the orders that acks=1 has lost.
+    settle: 10s
 
-  # Later buyers ask for seats whose locks are gone. The worker dies while it waits for the database with a batch.
+  # Later buyers ask for sold seats, which only the database still knows.
+  seats:
+    question: Is each seat sold once if Redis and the worker forget everything?
+    fault: [flush-redis@2s, kill:worker@2s]
+
+  # The pause leaves the worker some orders, which it reads when the database is gone.
+  database:
+    question: Does every order get a decision if the database stops?
+    fault: [pause:worker:1500ms@1s, stop-postgres@2s]
+
+  # The same, but the worker dies with the orders that it could not store.
   worker:
-    question: Does every order get one decision if Redis loses its locks and the worker crashes?
-    fault: [flush-redis@2s, pause:postgres:3s@3s, kill:worker@5500ms]
+    question: Does every order get a decision if the worker crashes before it has stored them?
+    fault: [pause:worker:1500ms@1s, stop-postgres@2s, kill:worker@3500ms]
 
-  # The API dies while the broker stands still, so it has orders that no broker has acknowledged.
+  # The API dies while the broker is down, so it has locked seats for orders that no broker has acknowledged.
   api:
-    question: Does every accepted order survive a crash of the API?
-    seconds: 4
-    fault: [pause:broker-1:3s@1s, kill:api@3s]
+    question: Does every order survive a crash of the API?
+    fault: [kill:broker-1:2s@1s, kill:api@2500ms]

@@ -95,7 +95,7 @@ async function study(): Promise<{ exitCode: number; results: Record<string, Load
 
 it('its study shows what partitions and acks do, and passes', async () => {
   const { exitCode, results } = await study();
-  const [one, , four] = results['partitions']?.comparison?.values ?? [];
+  const [one, four] = results['partitions']?.comparison?.values ?? [];
   expect(one?.figures['confirmedPerSecond']).toBeLessThan((four?.figures['confirmedPerSecond'] ?? 0) / 2);
   expect(results['acks']?.comparison?.values.map(({ lost }) => lost === 0)).toEqual([false, true]);
   expect(exitCode).toBe(0);
@@ -116,10 +116,11 @@ it('its study finds an early commit, an early response and a missing unique inde
   edit('src/worker/decisions.service.ts', 'await this.updateLocks(batch)', 'void this.updateLocks(batch)');
   edit('src/api/orders.service.ts', 'await this.producer.send', 'void this.producer.send');
   edit('migrations/001-orders.sql', /CREATE UNIQUE INDEX.*/, '');
-  edit('study.yaml', /(?<=questions:\n)[\s\S]*?(?= {2}worker:)/, '');
+  edit('study.yaml', /questions:\n[\s\S]*?(?= {2}seats:)/, 'settle: 4s\nquestions:\n');
   const { exitCode, results } = await study();
-  const found = [results['worker']?.orders.lost, results['worker']?.orders.soldTwice, results['api']?.orders.lost];
-  expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true]);
+  const { seats, database, worker, api } = results;
+  const found = [seats?.orders.soldTwice, database?.buyers?.unfinished, worker?.buyers?.unfinished, api?.orders.lost];
+  expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true, true]);
 }, 400_000);
 
 it('follows the change of its README while it runs, gets past silent connections, and passes its tests', async () => {
