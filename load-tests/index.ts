@@ -4,12 +4,14 @@ export { Drill, type DrillContext, type DrillReport, type DrillSettings } from '
 export { drillLevel, drillSettings } from './levels/drill/drill-level.ts';
 export { fingerprint } from './engine/machine/fingerprint.ts';
 export { type Fitness, latestFitness, measureFitness } from './engine/machine/fitness.ts';
-export { type ExperimentFile, listExperiments, readExperiment } from './engine/plan/experiments.ts';
-export { parseMatrix, unknownName } from './engine/plan/matrix.ts';
+export { type ExperimentFile, listExperiments, readExperiment, withLine } from './engine/plan/experiments.ts';
+export { isSettingName, parseMatrix, unknownName } from './engine/plan/matrix.ts';
+export { splitList } from './engine/plan/typed-lists.ts';
 export { simulatedText } from './engine/plan/simulated-waiting.ts';
 export type { Plan } from './engine/plan/plan.ts';
 export {
   defaultSettings,
+  isValueOf,
   type SettingDefinition,
   settingDefinitions,
   type Settings,

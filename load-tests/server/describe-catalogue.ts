@@ -12,7 +12,7 @@ import {
 import { levelOf, originOf } from '../lab.ts';
 import { namedFaultTraits } from '../levels/faults/index.ts';
 import { processFaults } from '../levels/sale/faults/sale-faults.ts';
-import { faultLabel } from '../report/labels.ts';
+import { faultLabel, settingText } from '../report/labels.ts';
 import { planLoad } from '../study/plan-load.ts';
 import { listStudies } from '../study/study-file.ts';
 import { SALE_SETTINGS } from './plan-request.ts';
@@ -48,7 +48,9 @@ function settingsOf(level: LevelName, experiments: readonly LabExperiment[]): re
   return Object.entries<SettingDefinition>(settingDefinitions)
     .filter(([name, { levels }]) => (isSale ? SALE_SETTINGS.some((one) => one === name) : levels.includes(level)))
     .map(([name, definition]) => {
-      const initial = String(defaults?.[name as SettingName] ?? definition.default);
+      const value = defaults?.[name as SettingName] ?? definition.default;
+      // A sale asks for the units of its times.
+      const initial = isSale && value !== 0 ? settingText(name, value) : String(value);
       return {
         name,
         description: definition.description,

@@ -3,6 +3,7 @@ import { commandLine } from '../engine/plan/command-line.ts';
 import { listExperiments } from '../engine/plan/experiments.ts';
 import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
 import type { Plan } from '../engine/plan/plan.ts';
+import { listText } from '../engine/plan/typed-lists.ts';
 import { planRun } from '../lab.ts';
 import { type Entry, LOAD_OPTIONS, type OptionName } from '../study/load-options.ts';
 import { NO_STUDY, planStudy } from '../study/plan-study.ts';
@@ -35,7 +36,7 @@ function planSale(study: Study, settings: Record<string, unknown>): PlannedReque
     if (name === undefined) throw unknownName('setting', given, known);
     return name === 'fault'
       ? [value].flat().map((fault) => ({ name, value: String(fault) }))
-      : [{ name, value: [value].flat().join(name === 'rate' || name === 'seats' ? ', ' : ',') }];
+      : [{ name, value: listText([value].flat()) }];
   });
   const flags = overrides.flatMap(({ name, value }) => [`--${name}`, String(value)]);
   return planStudy(study, {
@@ -49,7 +50,7 @@ function planLab(experiment: string | undefined, overrides: Record<string, unkno
   if (experiment !== undefined && file === undefined)
     throw new ControlError(404, `There is no experiment ${experiment}.`);
   const parsed = parseMatrix(file?.matrix ?? {}, overrides);
-  const flags = Object.entries(overrides).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  const flags = Object.entries(overrides).flatMap(([name, value]) => [`--${name}`, listText([value].flat())]);
   const command = commandLine('lab run', experiment === undefined ? flags : [experiment, ...flags]);
   return { plan: planRun(parsed, { name: experiment ?? parsed.level, command }) };
 }

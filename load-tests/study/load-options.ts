@@ -23,7 +23,7 @@ export const RUN_OPTIONS = {
   name: { value: 'name', help: "name of the run, for seatlog load compare (default: the study's, or load)" },
   shard: { value: 'i/n', help: 'send only this part of the arrivals; see seatlog load merge' },
   'start-at': { value: 'time', help: 'start at this time in ISO 8601, or in seconds since 1970' },
-  'dry-run': { help: 'only check the options, and print the study that would run' },
+  'dry-run': { help: 'only check the options, and print the study as it was understood' },
   junit: { value: 'file', help: 'write the checks and the thresholds as JUnit XML' },
   json: { help: 'write an event per second and the result to stdout, and everything else to stderr' },
   results: { value: 'folder', help: 'folder for the run and its report (default: .data/lab)' },
@@ -35,10 +35,10 @@ export const BUYER_OPTIONS = {
   rate: { value: 'n', help: 'buyers per second, such as 500 or 0.5; they do not wait for earlier responses' },
   seconds: { value: 'n', help: 'duration of the measurement (default: 10)' },
   duration: { value: 'time', help: 'the same, as in 90s or 5m' },
-  stages: { value: 'list', help: 'instead of both: durations and rates, as in 10s:0-500,1m:500,10s:0' },
+  stages: { value: 'list', help: 'instead of both: durations with a rate or a ramp, as in 10s:0-500,1m:500,10s:500-0' },
   arrivals: {
     value: 'file',
-    help: 'instead of both: a CSV file with the time of each arrival, or with counts per second',
+    help: 'instead of both: a CSV file with the time of each arrival, or with times and counts',
   },
   speed: { value: 'factor', help: 'play --arrivals faster or slower (default: 1)' },
   'find-limit': { help: 'raise the rate until a threshold breaks, from --rate (100) in steps of --seconds' },
@@ -114,7 +114,7 @@ export const SHOP_OPTIONS = {
   },
   mode: {
     value: 'mode',
-    help: 'async stores an order through the log (default), and sync during the request; sync,async compares them, by default with --rate 20 --seconds 12 --fault stall-postgres',
+    help: 'async stores an order through the log (default), and sync during the request; the study buffer compares them',
   },
   guards: {
     value: 'guards',
@@ -129,10 +129,10 @@ export const SHOP_OPTIONS = {
     help: 'simulated delay between the brokers: one-rack, two-zones, two-regions or a time; implies --brokers 3',
   },
   'provider-latency': {
-    value: 'ms',
-    help: 'median latency of the payment provider (default: an instant one inside the apps)',
+    value: 'time',
+    help: 'median latency of the payment provider, such as 800ms (default: an instant one inside the apps)',
   },
-  'provider-p99': { value: 'ms', help: 'p99 of that latency (default: it is constant)' },
+  'provider-p99': { value: 'time', help: 'p99 of that latency (default: it is constant)' },
   'provider-limit': { value: 'n', help: 'requests per second that the provider allows' },
   'provider-faults': {
     value: 'shares',
@@ -159,6 +159,8 @@ const options = { ...RUN_OPTIONS, ...BUYER_OPTIONS, ...SHOP_OPTIONS };
 
 export type OptionName = keyof typeof options;
 export const LOAD_OPTIONS: Readonly<Record<OptionName, OptionDefinition>> = options;
+/** They are written as `pairs=0.5,popular=0.1`, or as a map. */
+export const SHARES: readonly OptionName[] = ['mix', 'provider-faults'];
 export const isOptionName = (name: string): name is OptionName => Object.hasOwn(options, name);
 
 export type LoadOptions = {

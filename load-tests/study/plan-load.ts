@@ -1,14 +1,11 @@
 /** Plans one question. It is a run at the ticketing level with one attempt per repeat, and only a list makes several cells. */
-import { partitionKeyTypes } from '@seatlog/booking';
 import { readEventFile } from '@seatlog/event-files';
 import {
   bareValue,
-  InputError,
   inputAt,
   OperationError,
   parseBaseUrl,
   parseChoice,
-  parseDuration,
   parseInteger,
   parseNumber,
   quoted,
@@ -28,19 +25,15 @@ import {
 } from '../engine/plan/load-plan.ts';
 import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
 import type { Plan } from '../engine/plan/plan.ts';
-import {
-  MAX_OFFERED_RATE,
-  type SettingDefinition,
-  settingDefinitions,
-  type Settings,
-} from '../engine/plan/settings.ts';
+import type { Settings, SettingValue } from '../engine/plan/settings.ts';
 import { loadReaders } from '../engine/statistics/load-figures.ts';
 import { thresholdNames } from '../lab.ts';
 import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
 import { LOAD_FIGURES } from '../report/load/test-result.ts';
 import { checkCombination, findsPace, hasFans } from './combinations.ts';
 import { drivenLevel, drivenPlanOf } from './plan-service.ts';
-import type { LoadOptions } from './load-options.ts';
+import type { LoadOptions, OptionName } from './load-options.ts';
+import { checkSpelling, listableSetting, parseSettle, settingValues } from './option-values.ts';
 
 const DEFAULT_SETTLE_SECONDS = 30;
 const DEFAULT_SECONDS = '10';
@@ -49,15 +42,14 @@ const FIRST_RATE_OF_SEARCH = '100';
 const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
 /** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
-/** `80,120` is far too high for one pace, so it is a list. `1,500` stays ambiguous. */
-const TWO_PACES = /^(0|\d{2,3}),[1-9]/;
 const MAX_START_DELAY_MS = 86_400_000;
 const MAX_FANS = 300_000;
-/** The stall delays the tickets in both modes, so only the response can tell them apart. */
-const STALL = { fault: ['stall-postgres'], threshold: ['p99Ms<1s', 'confirmP99Ms<15s'] };
 
 /** With `speed` 2, the same buyers arrive in half the time. */
 export type ArrivalsReader = (file: string, speed: number) => Curve;
+
+/** The values of each setting that was given. */
+type Lists = Record<string, SettingValue[]>;
 
 export function nameOf({ name, shard }: LoadOptions, defaultName: string): string {
   if (name === 'last') throw new OperationError('--name last would mean the latest run', 'choose another name');
@@ -69,18 +61,17 @@ function parsed<Value>(name: keyof LoadOptions, text: string | undefined, parse:
   return text === undefined ? undefined : inputAt(`--${name}`, () => parse(text));
 }
 
-/** The paths in `given` are absolute. */
+/** The paths in `options` are absolute. */
 export function planLoad(
-  given: LoadOptions,
+  options: LoadOptions,
   origin: Omit<Origin, 'seed'>,
   readArrivals?: ArrivalsReader,
   service?: Service,
 ): Plan {
-  const options = { ...defaultsOfModes(given), ...given };
   checkCombination(options);
   const lists = listsOf(options);
   const load = { ...loadPlanOf(options, readArrivals), ...drivenPlanOf(options, service) };
-  const settings = { ...settingsOf(options, load), ...(hasFans(options) && fanSettings(options)), ...lists };
+  const settings = { ...settingsOf(options, load), ...(hasFans(options) && fanSettings(options, lists)), ...lists };
   const matrix = parseMatrix(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)));
   const plan = createPlan(matrix, drivenLevel(ticketingLevel(), load), externalServices(), {
     ...origin,
@@ -97,17 +88,6 @@ export function planLoad(
     throw new OperationError('no buyer would arrive', 'use a higher rate or a longer test');
   // The notes describe the temporary shop.
   return { ...plan, notes: load.target === undefined ? plan.notes : [], load };
-}
-
-/** A list of modes is the experiment "With and without the log". The database stalls, unless it is slow instead. */
-function defaultsOfModes(options: LoadOptions): Partial<LoadOptions> {
-  const { mode, target, 'find-limit': findLimit, stages, arrivals, duration, 'work-per-seat': workPerSeat } = options;
-  if (mode === undefined || target !== undefined || findLimit || (listsOf(options)['mode']?.length ?? 0) < 2) return {};
-  const hasCurve = (stages ?? arrivals ?? options.fans) !== undefined;
-  return {
-    ...(!hasCurve && { rate: '20', ...(duration === undefined && { seconds: '12' }) }),
-    ...((workPerSeat ?? options.fault) === undefined && STALL),
-  };
 }
 
 function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, unknown> {
@@ -146,12 +126,18 @@ function datesOf({ dates }: LoadOptions, { target, event }: LoadPlan): string | 
   return target === undefined ? dates : event?.split(',').length;
 }
 
-function fanSettings(options: LoadOptions): Record<string, string | number> {
+function fanSettings(options: LoadOptions, lists: Lists): Record<string, string | number> {
   const fans = parsed('fans', options.fans, (text) => parseInteger(text, { min: 1, max: MAX_FANS }));
-  const { mix, think = FANS.think, patience = FANS.patience, duration = DEFAULT_SECONDS, seconds = duration } = options;
+  const { mix, think = FANS.think, patience = FANS.patience } = options;
   const settings = { profile: 'fans', think, patience, mix: mix === undefined ? FANS.mix : `${FANS.mix}+${mix}` };
   if (fans === undefined) return settings;
-  return { ...settings, rate: fans / inputAt('--seconds', () => settingDefinitions.seconds.parse(seconds)) };
+  const [seconds = DEFAULT_SECONDS, ...others] = lists['seconds'] ?? [];
+  if (others.length > 0)
+    throw new OperationError(
+      'a list of --seconds or --duration cannot be used with --fans',
+      'ask a question for each duration',
+    );
+  return { ...settings, rate: fans / Number(seconds) };
 }
 
 /** Each buyer of a crowd sends one order, wherever the shop runs. */
@@ -164,47 +150,24 @@ function defaultWarmUp({ crowd, rate, 'find-limit': findLimit }: LoadOptions): n
   return !findLimit && Number(rate) <= WARM_UP.lowRate ? WARM_UP.secondsAtLowRate : WARM_UP.seconds;
 }
 
-/** Returns the settings that have a list of values. The lab's own messages would recommend rates that a load test does not take. */
-function listsOf(options: LoadOptions): Record<string, string[]> {
-  const lists: Record<string, string[]> = {};
-  for (const [option, text] of Object.entries(options)) {
-    const name = option === 'duration' ? 'seconds' : option;
-    if (typeof text !== 'string' || !isSettingName(name)) continue;
-    const { parse, accepts }: SettingDefinition = settingDefinitions[name];
-    const accept = (value: string): boolean => {
-      try {
-        const setting = parse(value);
-        if (name === 'key') return partitionKeyTypes.some((type) => type === setting);
-        return name !== 'rate' || Number(setting) > 0;
-      } catch (error) {
-        if (!(error instanceof InputError) || error.code === 'AMBIGUOUS_VALUE') throw error;
-        return false;
-      }
-    };
-    if (option === 'pace' && findsPace(options)) continue;
-    if (!(option === 'pace' && TWO_PACES.test(text)) && accept(text)) continue;
-    const values = text
-      .replaceAll(/[[\]\s]/g, '')
-      .replace(/,$/, '')
-      .split(',');
-    // A rate of 0,5 is a decimal, and is refused with its 0.
-    if (values.every(accept) && options.target === undefined) lists[name] = values;
-    else {
-      const expected: Partial<Record<string, string>> = {
-        rate: `a number above 0 and up to ${MAX_OFFERED_RATE}, such as 500 or 0.5`,
-        pace: `find or ${accepts}`,
-        key: `one of ${partitionKeyTypes.join(', ')}`,
-      };
-      const hint = values.every(accept)
-        ? 'only a test without --target compares a list'
-        : 'see seatlog load --help-all';
-      throw new OperationError(`--${option} must be ${expected[name] ?? accepts}, not ${quoted(text)}`, hint);
-    }
+function listsOf(options: LoadOptions): Lists {
+  const lists: Lists = {};
+  for (const [option, given] of Object.entries(options) as [OptionName, LoadOptions[OptionName]][]) {
+    for (const text of [given].flat()) if (typeof text === 'string') checkSpelling(option, text);
+    if (typeof given !== 'string') continue;
+    const setting = listableSetting(option, given);
+    if (setting === undefined) continue;
+    lists[setting] = settingValues(option, setting, given);
+    if (lists[setting].length > 1 && options.target !== undefined)
+      throw new OperationError(
+        `--${option} must be one value, not ${quoted(given)}`,
+        'only a test without --target compares a list',
+      );
   }
   if ((lists['acks']?.length ?? 0) < 2) return lists;
-  if (options.brokers?.trim() === '1')
+  if (lists['brokers']?.join() === '1')
     throw new OperationError('one broker cannot show a difference between acks', 'remove --brokers 1');
-  return options.brokers === undefined ? { ...lists, brokers: ['3'] } : lists;
+  return { ...lists, brokers: lists['brokers'] ?? [3] };
 }
 
 export function parseThresholds(texts: readonly string[], findsLimit = false): Threshold[] {
@@ -222,7 +185,7 @@ export function parseThresholds(texts: readonly string[], findsLimit = false): T
 function loadPlanOf(options: LoadOptions, readArrivals?: ArrivalsReader): LoadPlan {
   const { event, 'start-at': startAt, 'find-limit': findLimit, threshold = [] } = options;
   const target = parsed('target', options.target, parseBaseUrl);
-  const settleMs = parsed('settle', options.settle, (text) => parseDuration(text, { unit: 's', max: 3_600_000 }));
+  const settleMs = parsed('settle', options.settle, parseSettle);
   parsed('check', options.check, (text) => parseChoice(text, ['outside', 'full']));
   if (target !== undefined && new URL(target).username !== '')
     throw new OperationError(

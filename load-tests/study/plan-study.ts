@@ -8,9 +8,10 @@ import { sum } from '../engine/statistics/sum.ts';
 import { originOf, SEED_RANGE } from '../lab.ts';
 import { merged, notOverridden, optionsOf } from './entries.ts';
 import { type Entry, type LoadOptions, RUN_OPTIONS } from './load-options.ts';
+import { understood } from './option-values.ts';
 import { type ArrivalsReader, nameOf, planLoad } from './plan-load.ts';
 import { withoutBrokerFaults } from './plan-service.ts';
-import { type Study, studyText, withPathsIn } from './study-file.ts';
+import { type Question, type Study, studyText, withPathsIn } from './study-file.ts';
 
 const MAX_TESTS = 200;
 /** One test can last a day. */
@@ -40,7 +41,6 @@ export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
   const options = optionsOf(study.entries);
   const ofName = study.entries.filter(({ name }) => name === 'name' || name === 'shard');
   const origin = blaming(ofName, study.place, (own) => originOf(nameOf(own, study.name), request.command));
-  const file = studyText({ ...requested, entries: study.entries.filter(isRepeated) });
   const start = study.entries.find(({ name }) => name === 'start-at');
   if (start !== undefined && study.questions.length > 0)
     throw at(start.place, new OperationError('--start-at cannot be used with questions', 'run one test at that time'));
@@ -53,6 +53,10 @@ export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
     });
     plans.push(study.questions.length > 0 ? { ...plan, run: name, name, question } : { ...plan, question });
   }
+  const file = studyText({
+    ...understoodIn({ ...requested, entries: study.entries.filter(isRepeated) }),
+    questions: requested.questions.map(understoodIn),
+  });
   const [first] = plans as [Plan];
   if (study.questions.length === 0) return { plan: withFile(first, file), questions: [], options };
   const whole: Plan = {
@@ -67,6 +71,18 @@ export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
     estimatedSeconds: sum(plans.map(({ estimatedSeconds }) => estimatedSeconds)),
   };
   return { plan: withFile(whole, file), questions: plans, options };
+}
+
+/** Also refuses a value that every question overrides, and that was therefore not planned. */
+function understoodIn<Part extends Question>(part: Part): Part {
+  const entries = part.entries.map((entry) => {
+    try {
+      return understood(entry);
+    } catch (error) {
+      throw isRefusal(error) ? at(entry.place, error) : error;
+    }
+  });
+  return { ...part, entries };
 }
 
 const withFile = (plan: Plan, file: string): Plan => ({ ...plan, ...(plan.load && { load: { ...plan.load, file } }) });

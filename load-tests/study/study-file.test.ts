@@ -17,9 +17,19 @@ it.each([
   ['crowd: yes\nweb: false\nno-fsync: true', { crowd: true, 'no-fsync': true }],
   ['mix: { pairs: 0, popular: 30% }', { mix: 'pairs=0,popular=30%' }],
   ['workers: &some [1, 2]\npartitions: *some', { workers: '1, 2', partitions: '1, 2' }],
+  ['fault: kill-worker@1s, kill-api@2s', { fault: ['kill-worker@1s', 'kill-api@2s'] }],
+  ['threshold: p99Ms<1s,failed<1', { threshold: ['p99Ms<1s', 'failed<1'] }],
+  ['workers: 3\n<<: [{ workers: 1, rate: 5 }, { rate: 6, apis: 2 }]', { workers: '3', rate: '5', apis: '2' }],
   ['{"rate": 5, "acks": [1, "all"]}', { rate: '5', acks: '1, all' }],
 ])('keeps the values of %j as the command line would have them', (text, options) => {
   expect(optionsIn(text)).toEqual(options);
+});
+
+it('a question takes the options of another through a merge key, and keeps a quoted #', () => {
+  const text =
+    'questions:\n  a: &a { rate: 5, workers: 2 }\n  b:\n    <<: *a\n    rate: 9\n    question: "Sale #2?" #two';
+  const [, second] = parseStudy(text, 's.yaml').questions;
+  expect([second?.question, optionsOf(second!.entries)]).toEqual(['Sale #2?', { rate: '9', workers: '2' }]);
 });
 
 it('takes a sentence as the name of a question', () => {
@@ -35,7 +45,13 @@ it.each([
   ['rate: 5\nrate: 6', 'line 2: "rate" is set twice'],
   ['rate: 5\nworkers:', 'line 2: workers is empty'],
   ['rate: 5\nworkers: []', 'line 2: workers is empty'],
-  ['stages:\n  - 1s:5\n  - 2s: 5', 'line 3: an item of stages must be a single value'],
+  ['stages:\n  - 1s:5\n  - 2s: 5', 'line 3: an item of stages has a space after its colon; remove it'],
+  ['rate: 5\nquestion: Will sale #2 hold?', 'line 2: # begins a comment in this question'],
+  ['rate: [500, 1,500]', 'line 1: "1,500" is ambiguous'],
+  ['rate: 5\nworkers: *some', 'line 2: no value above has the anchor "some"'],
+  ['questions: &all\n  a: *all', 'line 2: no value above'],
+  ['rate: 5\n<<: 5', 'line 2: << needs a map'],
+  [`rate: &a ${'1'.repeat(9000)}\nworkers: [${'*a,'.repeat(200)}]`, 'line 2: with its aliases, the file is larger'],
   ['rate: 5\ncrowd: maybe', 'line 2: crowd: '],
   ['rate: 5\n\tworkers: 2', 'line 2: '],
   ['rate: 5\nquestions:\n  - workers: 2', 'line 2: questions maps the name'],
@@ -57,7 +73,9 @@ const entry = fc
   .chain(
     (name): fc.Arbitrary<Entry> =>
       fc.record({ name: fc.constant(name), value: LOAD_OPTIONS[name].value ? text : fc.boolean() }),
-  );
+  )
+  // A comma before a name would begin a second fault or threshold.
+  .filter(({ name, value }) => !(LOAD_OPTIONS[name].isRepeatable && /,\s*[a-z]/i.test(String(value))));
 const entries = fc.array(entry, { minLength: 1 });
 
 it('reads the same options from the file that it writes', () => {

@@ -3,13 +3,14 @@ import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { repositoryRoot } from '@seatlog/local-stack';
 import { InputError, inputAt, parseBoolean, quoted, readTextFile, trimSpaces } from '@seatlog/runtime';
-import { isAlias, isMap, isNode, isScalar, isSeq, stringify } from 'yaml';
+import { Document, isMap, isNode, isScalar, isSeq, visit } from 'yaml';
 import { runNameOf, slugOf } from '../engine/plan/experiments.ts';
 import type { Service } from '../engine/plan/load-plan.ts';
 import { unknownName } from '../engine/plan/matrix.ts';
 import { parseYaml, type YamlFile } from '../engine/plan/yaml-file.ts';
 import { valuesOf } from './entries.ts';
-import { type Entry, isOptionName, LOAD_OPTIONS, type OptionName, RUN_OPTIONS } from './load-options.ts';
+import { type Entry, isOptionName, LOAD_OPTIONS, type OptionName, RUN_OPTIONS, SHARES } from './load-options.ts';
+import { listableSetting } from './option-values.ts';
 
 const MAX_FILE_BYTES = 64 * 1024;
 const MAX_QUESTIONS = 30;
@@ -18,8 +19,6 @@ const MAX_COMMANDS = 20;
 const PROCESS_NAME = /^[a-z][a-z0-9-]{0,39}$/;
 /** The names of the processes that a test starts or numbers itself. */
 const RESERVED_NAME = /^(postgres|redis|generator|(broker|controller)-.*|worker-\d+)$/;
-/** They are written as `pairs=0.5,popular=0.1`, or as a map. */
-const SHARES: readonly OptionName[] = ['mix', 'provider-faults'];
 
 export interface Question {
   /** Safe in a path. */
@@ -77,20 +76,16 @@ interface Pair {
   readonly value: unknown;
 }
 
-const resolved = ({ document }: YamlFile, node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
-
 /** `owner` is the node whose line a message names. */
-function pairsOf(yaml: YamlFile, node: unknown, owner: unknown, expected: string): Pair[] {
-  const map = resolved(yaml, node);
+function pairsOf(yaml: YamlFile, map: unknown, owner: unknown, expected: string): Pair[] {
   if (!isMap(map) || map.items.length === 0) throw yaml.invalid(owner, expected);
   return map.items.map(({ key, value }) => ({ name: textOf(yaml, key, key, 'a name'), key, value }));
 }
 
 /** Returns a value as it is written, because YAML would turn `10.000` into 10. */
-function textOf(yaml: YamlFile, node: unknown, owner: unknown, what: string): string {
-  const scalar = resolved(yaml, node);
+function textOf(yaml: YamlFile, scalar: unknown, owner: unknown, what: string): string {
   if (isNode(scalar) && !isScalar(scalar))
-    throw yaml.invalid(node, `${what} must be a single value`, 'put it in quotes if it contains ": " or brackets');
+    throw yaml.invalid(scalar, `${what} must be a single value`, 'put it in quotes if it contains ": " or brackets');
   const text = isScalar(scalar) && scalar.value !== null ? trimSpaces(scalar.source ?? '') : '';
   if (text === '') throw yaml.invalid(owner, `${what} is empty`, 'write its value after the colon, or delete it');
   return text;
@@ -130,7 +125,7 @@ function questionsOf(yaml: YamlFile, { key, value }: Pair): Question[] {
   return pairs.map((pair, index) => {
     if (index === MAX_QUESTIONS)
       throw yaml.invalid(pair.key, `a study has at most ${MAX_QUESTIONS} questions`, 'split it into several files');
-    const own = resolved(yaml, pair.value);
+    const own = pair.value;
     const isEmpty = own === null || (isScalar(own) && own.value === null) || (isMap(own) && own.items.length === 0);
     const expected = `${quoted(pair.name)} is under questions, so it must be a name with options below it`;
     const { question, entries } = questionOf(yaml, isEmpty ? [] : pairsOf(yaml, own, pair.key, expected), false);
@@ -165,9 +160,8 @@ function questionOf(yaml: YamlFile, pairs: readonly Pair[], isTop: boolean): Pic
   return { question, entries };
 }
 
-function entriesOf(yaml: YamlFile, name: OptionName, { key, value }: Pair): Entry[] {
+function entriesOf(yaml: YamlFile, name: OptionName, { key, value: node }: Pair): Entry[] {
   const place = yaml.placeOf(key);
-  const node = resolved(yaml, value);
   const { value: placeholder, isRepeatable } = LOAD_OPTIONS[name];
   if (placeholder === undefined) {
     const text = textOf(yaml, node, key, name);
@@ -179,12 +173,21 @@ function entriesOf(yaml: YamlFile, name: OptionName, { key, value }: Pair): Entr
     return [{ name, value: texts.join(), place }];
   }
   const items = isSeq(node) && node.items.length > 0 ? node.items : [isSeq(node) ? null : node];
+  const spaced = items.find((item) => isMap(item) && (name === 'stages' || name === 'fault'));
+  if (spaced !== undefined)
+    throw yaml.invalid(
+      spaced,
+      `an item of ${name} has a space after its colon`,
+      'remove it, as in 5s:0-20 or kill:redis',
+    );
   const entries = items.map((item) => ({
     name,
     value: textOf(yaml, item, key, isSeq(node) && item !== null ? `an item of ${name}` : name),
     place: isSeq(node) ? yaml.placeOf(item) : place,
   }));
-  if (isRepeatable) return entries;
+  // As for the other options, a list needs no brackets. Each fault and each threshold begins with a name.
+  if (isRepeatable)
+    return entries.flatMap((entry) => entry.value.split(/,\s*(?=[a-z])/i).map((value) => ({ ...entry, value })));
   if (entries.length > 1 && (Object.hasOwn(RUN_OPTIONS, name) || name === 'arrivals'))
     throw new InputError('INVALID_LINE', `${place}: ${name} cannot be a list`, 'write one value');
   // With the space, [50, 100] cannot be taken for 50,100.
@@ -208,11 +211,21 @@ export function withPathsIn(folder: string, entries: readonly Entry[], hasTarget
   );
 }
 
+/** Writes a list as a list of YAML, and a single value without brackets. */
+function written(name: OptionName, value: unknown): unknown {
+  if (Array.isArray(value)) return value.length > 1 ? value : value[0];
+  const text = String(value);
+  const isList = (name === 'stages' || listableSetting(name, text) !== undefined) && /^[^\s,]+(, [^\s,]+)+$/.test(text);
+  return isList ? text.split(', ') : text;
+}
+
 /** Returns the YAML from which `parseStudy` reads the same options. */
 export function studyText({ comment, service, questions, ...top }: Omit<Study, 'folder' | 'name'>): string {
   const contentOf = ({ question, entries }: Omit<Question, 'name'>): object => ({
     ...(question !== null && { question }),
-    ...valuesOf(entries.map((entry) => ({ ...entry, value: String(entry.value) }))),
+    ...Object.fromEntries(
+      Object.entries(valuesOf(entries)).map(([name, value]) => [name, written(name as OptionName, value)]),
+    ),
   });
   const content = {
     ...contentOf(top),
@@ -221,5 +234,7 @@ export function studyText({ comment, service, questions, ...top }: Omit<Study, '
     ...(questions.length > 0 && { questions: new Map(questions.map((one) => [one.name, contentOf(one)])) }),
   };
   // Without the core schema, `50` needs no quotes. Only the words for nothing keep theirs.
-  return comment + stringify(content, { schema: 'failsafe', customTags: ['null'], lineWidth: 0 });
+  const document = new Document(content, { schema: 'failsafe', customTags: ['null'], aliasDuplicateObjects: false });
+  visit(document, { Seq: (_, list) => void (list.flow = true) });
+  return comment + document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

@@ -228,7 +228,7 @@ describe('a rehearsal', () => {
 
   it('fails without the seat projector', { tags: 'long' }, async () => {
     stack.process('seat-projector').kill();
-    expect(await rehearse('--event faulty --fans 2 --settle 1')).toMatchObject({
+    expect(await rehearse('--event faulty --fans 2 --settle 1s')).toMatchObject({
       exitCode: 99,
       verdict: expect.arrayContaining([
         expect.stringMatching(/^2 of 2 fans saw an error while loading the seat map: .*seat projector/),

@@ -27,7 +27,7 @@ it('L1 L2 L6 two shards from one address buy in a running shop, and their merge 
   });
   const { bookingApiUrl, operatorSecret, databaseUrl, redisUrl, brokers } = stack.endpoints;
   vi.stubEnv('OPERATOR_SECRET', operatorSecret);
-  const line = `--target ${bookingApiUrl} --event gala --stages 1s:20 --think 200 --start-at ${Date.now() + 1000}`;
+  const line = `--target ${bookingApiUrl} --event gala --stages 1s:20 --think 200ms --start-at ${Date.now() + 1000}`;
   const shards = await Promise.all(['1/2', '2/2'].map((shard) => load(`${line} --shard ${shard}`)));
   vi.stubEnv('DATABASE_URL', databaseUrl).stubEnv('REDIS_URL', redisUrl).stubEnv('BROKERS', brokers);
   const acked = shards.reduce((sum, { orders }) => sum + orders.accepted, 0);
@@ -52,7 +52,7 @@ const startShop = (brokers: number) =>
 it('a crowd buys without sessions, and the observer of a test tells a paused broker from the others', async () => {
   await using stack = await startShop(3);
   const { bookingApiUrl, brokers } = stack.endpoints;
-  const result = await load(`--crowd --target ${bookingApiUrl} --event gala --rate 10 --seconds 2 --patience 60`);
+  const result = await load(`--crowd --target ${bookingApiUrl} --event gala --rate 10 --seconds 2 --patience 60s`);
   expect(result).toMatchObject({
     figures: { requests: 20, noResponseBuyers: 0, dropped: 0, acceptedAfterLeaving: 0 },
     stages: expect.arrayContaining([expect.objectContaining({ id: 'arrival' })]),

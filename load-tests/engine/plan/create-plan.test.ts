@@ -1,8 +1,9 @@
 // @module-tag long
+import type { CommandError } from '@seatlog/runtime';
 import { describe, expect, it } from 'vitest';
 import { brokerLevel } from '../../levels/broker/broker-level.ts';
 import { planRun } from '../../lab.ts';
-import { listExperiments } from './experiments.ts';
+import { listExperiments, withLine } from './experiments.ts';
 import { parseMatrix } from './matrix.ts';
 import { defaultSettings } from './settings.ts';
 import { parseYaml } from './yaml-file.ts';
@@ -54,6 +55,8 @@ describe('a plan', () => {
     [{ thresholds: { p99ms: 1 } }, 'Did you mean p99Ms?'],
     [{ baseline: { acks: 0 } }, 'is not a cell'],
     [{ rate: ['10', '000'] }, 'write 10000'],
+    [{ partitions: '1 128' }, 'has a space between digits'],
+    [{ repeats: '1 000' }, 'has a space between digits'],
     [{ rate: '10.000' }, 'is ambiguous'],
     [{ batch: [16, 32], baseline: { batch: 23 } }, 'batch 23, which is not in its list'],
     [{ for: '5s' }, 'too short'],
@@ -82,6 +85,24 @@ describe('a plan', () => {
   ])('reads %s: %s as YAML does', (name, text, value) => {
     const { lists } = parseMatrix(parseMatrixFile(`topic: { ${name}: ${text} }`, 'f') as object);
     expect(lists).toEqual([{ name: `topic.${name}`, values: [value] }]);
+  });
+
+  it.each([
+    ['rate: 5\npartitons: 3', {}, /^f, line 2: Unknown setting/],
+    ['rate: 5\npartitions: 1 2 4', {}, /^f, line 2: partitions: /],
+    ['cells:\n  - { acks: 1 }\n  - { acks: 2 }', {}, /^f, line 3: acks must be/],
+    ['rate: 5\nfault: kil-leader', {}, /^f, line 2: Unknown fault/],
+    ['rate: 5\nacks: 1', { acks: 2 }, /^acks must be/],
+  ])('names the line of the mistake in %j with %j', (text, overrides, message) => {
+    const yaml = parseYaml(text, 'f');
+    const file = { name: 'f', question: '', matrix: yaml.document.toJS() as Record<string, unknown>, yaml };
+    expect(() => {
+      try {
+        plan({ ...file.matrix, ...overrides });
+      } catch (error) {
+        throw withLine(error as CommandError, file, overrides);
+      }
+    }).toThrow(message);
   });
 
   it('drops a value of the baseline that the command line removes', () => {

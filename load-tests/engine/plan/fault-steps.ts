@@ -20,6 +20,8 @@ export function parseDuration(text: string): number {
 /** Parses `none`, or steps of the form `name[:argument][@time]` that are joined by `+`. */
 export function parseFault(text: string, durationMs = Infinity): readonly FaultStep[] {
   if (text.toLowerCase() === 'none') return [];
+  if (/,\s*[a-z]/i.test(text))
+    throw new CommandError(`${values.quoted(text)} has several faults. Repeat --fault for each, or join them with +.`);
   return text.split('+').map((typed) => {
     const step = typed
       .split(/([:@])/)

@@ -76,35 +76,61 @@ const MAX_SHARDS = 100;
 const invalid = (text: string, problem: string, hint: string): InputError =>
   new InputError('INVALID_VALUE', `${quoted(text)} ${problem}`, hint);
 
-/** Parses `10s:0-500,1m:500,10s:0`. A stage with one rate leads there from the previous stage; the first one holds it. */
+/** Parses `10s:0-500,1m:500`. A stage with one rate holds it. */
 export function parseStages(text: string): Curve {
-  const curve: Stage[] = [];
-  for (const stage of bareValue(text).replace(/,\s*$/, '').split(/[,;]/)) {
-    const [, duration = '', first = '', second] = /^([^:]+):([^-–:]+)(?:[-–]([^-–:]+))?$/.exec(stage) ?? [];
-    if (first === '')
+  const stages = bareValue(text)
+    .replace(/^\[(.*)\]$/s, '$1')
+    .replace(/,\s*$/, '');
+  return stages.split(/[,;]/).map((stage, index): Stage => {
+    const [, duration = '', from = '', to = from] = /^([^:]+):([^-–:]+)(?:[-–]([^-–:]+))?$/.exec(stage) ?? [];
+    if (from === '')
       throw invalid(stage, 'is not a stage', 'write 30s:500 or 10s:0-500, without separators of thousands');
-    inputAt(`stage ${curve.length + 1}`, () => {
-      const rate = (value: string): number => parseNumber(value.replace(/\/s\s*$/, ''), { min: 0, max: MAX_RATE });
-      const ms = parseDuration(duration, { unit: 's', min: 1, max: MAX_LOAD_SECONDS * 1000 });
-      const to = rate(second ?? first);
-      curve.push([ms / 1000, second === undefined ? (curve.at(-1)?.[2] ?? to) : rate(first), to]);
+    const rate = (value: string): number => parseNumber(value.replace(/\/s\s*$/, ''), { min: 0, max: MAX_RATE });
+    return inputAt(`stage ${index + 1}`, () => {
+      const ms = parseDuration(duration, { min: 1, max: MAX_LOAD_SECONDS * 1000 });
+      return [ms / 1000, rate(from), rate(to)];
     });
-  }
-  return curve;
+  });
 }
+
+/** Has no rounding error of a division, and no exponent. A zero keeps `1.125` from looking like a thousand. */
+export const numberText = (value: number): string =>
+  value
+    .toLocaleString('en', { useGrouping: false, maximumSignificantDigits: 15 })
+    .replace(/^[1-9]\d{0,2}\.\d{3}$/, '$&0');
+
+export const stagesText = (curve: Curve): string =>
+  curve
+    .map(([seconds, ...rates]) => `${numberText(seconds)}s:${[...new Set(rates)].map(numberText).join('-')}`)
+    .join(', ');
 
 /** Parses `p99Ms<250`, `p99Ms <= 1.5s` or `failedShare<1%`. */
 export function parseThreshold(text: string): Threshold {
   const plain = bareValue(text).replace('≤', '<=').replace('≥', '>=');
   const [, name = '', operator, value = ''] = /^(\w+)\s*([<>]=?)(.+)$/.exec(plain) ?? [];
   if (operator === undefined) throw invalid(text, 'is not a threshold', "write it like 'p99Ms<250', in quotes");
+  if (/[<>≤≥]/.test(value)) throw invalid(text, 'has several limits', 'repeat the option for each one');
   const amount = trimSpaces(value);
   const limit = name.endsWith('Ms')
     ? parseDuration(amount, { unit: 'ms' })
-    : name.endsWith('Share') && amount.endsWith('%')
-      ? parseNumber(amount.slice(0, -1), { min: 0, max: 100 }) / 100
-      : parseNumber(amount, name.endsWith('Share') ? { min: 0, max: 1 } : {});
+    : name.endsWith('Share')
+      ? parseShare(amount)
+      : parseNumber(amount);
   return { name, operator: operator as Threshold['operator'], limit };
+}
+
+/** `1` is more likely meant as 1 % than as all. */
+function parseShare(text: string): number {
+  if (text.endsWith('%')) return parseNumber(text.slice(0, -1), { min: 0, max: 100 }) / 100;
+  const share = parseNumber(text, { min: 0, max: 100 });
+  if (share < 1) return share;
+  throw invalid(text, 'needs a percent sign', `write ${text}%${share === 1 ? ' or 100%' : ''}`);
+}
+
+export function thresholdText({ name, operator, limit }: Threshold): string {
+  if (name.endsWith('Share')) return `${name}${operator}${numberText(limit * 100)}%`;
+  if (!name.endsWith('Ms')) return `${name}${operator}${numberText(limit)}`;
+  return `${name}${operator}${limit < 1000 ? `${numberText(limit)}ms` : `${numberText(limit / 1000)}s`}`;
 }
 
 export function parseShard(text: string): Shard {

@@ -23,6 +23,7 @@ import {
   type Settings,
   type SettingValue,
 } from './settings.ts';
+import { refuseSpacedDigits } from './typed-lists.ts';
 
 export const MAX_ROUNDS = 1000;
 
@@ -34,6 +35,7 @@ const MAX_COMPARED_LENGTH = 100;
 function typed<Value>(parse: (text: string) => Value) {
   return z.union([z.string(), z.number()], 'expected a single value').transform((input, context) => {
     try {
+      refuseSpacedDigits(String(input));
       return parse(String(input));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
@@ -166,6 +168,7 @@ function parseList(name: string, inputs: readonly unknown[], level: LevelName): 
     const values = texts.map((text): SettingValue => {
       current = text;
       if (text === '') throw new CommandError(`${name} must be ${definition.accepts}, not empty.`);
+      refuseSpacedDigits(text);
       return definition.parse(text);
     });
     return { name, values: [...new Set(values)] };

@@ -149,7 +149,7 @@ export const settingDefinitions = {
   'replica-distance': setting(BOTH, 'simulated delay in ms of each direction between two brokers', {
     parse: parseReplicaDistance,
     unit: 'ms',
-    accepts: 'one-rack, two-zones, two-regions or up to 250 ms',
+    accepts: 'one-rack, two-zones, two-regions or a time in whole ms of up to 250ms',
     default: 0,
   }),
   fault: setting(UNDER_LOAD, 'what fails during the measurement', faults()),
@@ -181,10 +181,10 @@ export const settingDefinitions = {
 
   apis: setting(TICKETING, 'booking API processes', integer(1, 1, MAX_APIS)),
   workers: setting(TICKETING, 'reservation worker processes', integer(1, 1, 64)),
-  'work-per-seat': setting(TICKETING, 'simulated time in ms that a worker waits for each seat', {
+  'work-per-seat': setting(TICKETING, 'simulated time that a worker waits for each seat', {
     parse: parseWorkPerSeat,
     unit: 'ms',
-    accepts: 'a time of up to 5000 ms',
+    accepts: 'a time in whole ms of up to 5s',
     default: 0,
   }),
   mode: setting(TICKETING, 'write rows through the log, or during the request', oneOf('async', 'sync')),
@@ -209,7 +209,7 @@ export const settingDefinitions = {
   ),
   think: setting(
     TICKETING,
-    'mean time from the basket to the payment in the profile page, and from the seat map for fans, in ms',
+    'mean time from the basket to the payment in the profile page, and from the seat map for fans',
     time('ms', 2000, 0, 180_000),
   ),
   pace: setting(
@@ -231,7 +231,7 @@ export const settingDefinitions = {
     'whether each buyer has a connection of their own, and the whole shop runs',
     onOrOff('off'),
   ),
-  patience: setting(TICKETING, 'how long a buyer of a crowd waits for a response, in s', time('s', 10, 1, 300)),
+  patience: setting(TICKETING, 'how long a buyer of a crowd waits for a response', time('s', 10, 1, 300)),
   web: setting(TICKETING, 'whether the seat projector and the console run', onOrOff('off')),
   guards: setting(TICKETING, 'what prevents a second sale of a seat', oneOf('all', 'index', 'none')),
   provider: setting(
@@ -239,8 +239,8 @@ export const settingDefinitions = {
     'payment provider: instant and inside the apps, or the simulated service, which its settings and faults select',
     oneOf('in-process', 'simulated'),
   ),
-  'provider-latency': setting(TICKETING, 'median latency of the payment provider in ms', time('ms', 0, 0, 60_000)),
-  'provider-p99': setting(TICKETING, 'its p99 in ms; with 0, the latency is constant', time('ms', 0, 0, 60_000)),
+  'provider-latency': setting(TICKETING, 'median latency of the payment provider', time('ms', 0, 0, 60_000)),
+  'provider-p99': setting(TICKETING, 'its p99; with 0, the latency is constant', time('ms', 0, 0, 60_000)),
   'provider-limit': setting(TICKETING, 'requests per second that it allows; 0 is unlimited', integer(0, 0, 1_000_000)),
   'provider-faults': setting(
     TICKETING,
@@ -250,6 +250,17 @@ export const settingDefinitions = {
 } as const;
 
 export type SettingName = keyof typeof settingDefinitions;
+
+/** Throws only for an ambiguous text, whose own message says more than the valid values do. */
+export function isValueOf(name: SettingName, text: string): boolean {
+  try {
+    settingDefinitions[name].parse(text);
+    return true;
+  } catch (error) {
+    if (!(error instanceof InputError) || error.code === 'AMBIGUOUS_VALUE') throw error;
+    return false;
+  }
+}
 
 /** `--topic retention.ms=1000` is the setting `topic.retention.ms`. */
 export type ConfigName = `${'topic' | 'broker'}.${string}`;

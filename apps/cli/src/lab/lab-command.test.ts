@@ -21,6 +21,7 @@ describe('seatlog lab', () => {
     ],
     ['run index --topic index.interval.bytes=1,2 --repeats 2 --dry-run', '(2 cells + 1 twin) × 2 rounds'],
     ['run --topic.segment.ms 1,2 --broker.num.io.threads=2 --dry-run', '(2 cells + 1 twin)'],
+    ['run --rate 200,800 --partitions 6,128 --dry-run', '(4 cells + 1 twin)'],
     ['run --acks 1 --dry-run --json --name x', '"npx seatlog lab run --acks 1 --dry-run --json --name x"'],
   ])('%s prints "%s"', async (line, expected) => {
     expect(await lab(line)).toMatchObject({ code: 0, stdout: expect.stringContaining(expected) });
@@ -35,6 +36,9 @@ describe('seatlog lab', () => {
     ['report --format pdf', 'Unknown format pdf'],
     ['run missing.yaml', 'Cannot read'],
     ['run --acks --partitions 3', 'needs a value'],
+    ['run --batch 16,384', 'write 16384 for one value, or "16, 384" for a list'],
+    ['run --seconds 1,5m', 'write 1.5m for one value'],
+    ['run --replica-distance 0.05', 'must be one-rack'],
     ['run --name ../up', 'cannot be the name of a run'],
     ['run --repeats 500', '--yes to start it'],
     ['scenario nothing', 'Unknown experiment nothing'],

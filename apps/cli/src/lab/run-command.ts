@@ -21,6 +21,7 @@ import {
   STUDY_FILE,
   terminalReport,
   unknownName,
+  withLine,
   worstExitCode,
 } from '@seatlog/load-tests';
 import { CommandError } from '@seatlog/runtime';
@@ -80,7 +81,7 @@ export function addRunCommands(lab: CommandUnknownOpts, context: Context): void 
 }
 
 async function run(context: Context, request: RunRequest): Promise<number> {
-  const plan = planOf(context, request);
+  const plan = planOf(request);
   if (request.dryRun) {
     context.print(request.json ? `${JSON.stringify(plan)}\n` : dryRunText(plan, latestFitness(labDirectory())));
     return 0;
@@ -95,7 +96,7 @@ async function runAll(context: Context, request: RunRequest): Promise<number> {
   const args = request.args.filter((arg) => arg !== '--all');
   const requests = listExperiments().map(({ name }) => ({ ...request, source: name, args: [name, ...args] }));
   // Invalid settings are rejected now, and not in the middle of the night.
-  for (const one of requests) planOf(context, one);
+  for (const one of requests) planOf(one);
   const codes: number[] = [];
   for (const one of requests) {
     const code = await run(context, one).catch((error: unknown) => {
@@ -108,18 +109,14 @@ async function runAll(context: Context, request: RunRequest): Promise<number> {
   return worstExitCode(codes);
 }
 
-function planOf(context: Context, { source, name, overrides, args }: RunRequest): Plan {
+function planOf({ source, name, overrides, args }: RunRequest): Plan {
   const file = source === undefined ? undefined : findExperiment(source);
-  const matrix = parseMatrix({ ...file?.matrix, ...('repeats' in overrides ? { for: undefined } : {}) }, overrides);
-  for (const { name: setting, values } of matrix.lists) {
-    // 16,384 is a valid list, but may be meant as one number.
-    const list = values.join();
-    if (!/^[1-9]\d?,\d{3}$/.test(list) || !args.some((arg) => arg.endsWith(list))) continue;
-    context.note(
-      `warning: ${setting} has the values ${values.join(' and ')}; for one number, write ${values.join('')}`,
-    );
+  try {
+    const matrix = parseMatrix({ ...file?.matrix, ...('repeats' in overrides ? { for: undefined } : {}) }, overrides);
+    return planRun(matrix, { name: name ?? file?.name ?? matrix.level, command: commandLine('lab run', args) });
+  } catch (error) {
+    throw file !== undefined && error instanceof CommandError ? withLine(error, file, overrides) : error;
   }
-  return planRun(matrix, { name: name ?? file?.name ?? matrix.level, command: commandLine('lab run', args) });
 }
 
 function findExperiment(source: string): ExperimentFile {

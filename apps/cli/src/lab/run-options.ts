@@ -1,5 +1,6 @@
 import { type CommandUnknownOpts, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { type SettingDefinition, settingDefinitions } from '@seatlog/load-tests';
+import { isSettingName, isValueOf, type SettingDefinition, settingDefinitions, splitList } from '@seatlog/load-tests';
+import { inputAt } from '@seatlog/runtime';
 import { exactKeyValue } from '../arguments.ts';
 import { BROKER_FAULT_ROWS } from '../load/fault-help.ts';
 
@@ -23,6 +24,9 @@ ${BROKER_FAULT_ROWS}
 Exit code: 0 as expected, 1 a check failed, 2 no result, 3 the machine was too noisy, 99 a threshold
 was missed, 130 interrupted.`;
 
+const valuesOf = (name: string, text: string): string[] =>
+  inputAt(`--${name}`, () => splitList(text, (value) => !isSettingName(name) || isValueOf(name, value)));
+
 /**
  * Adds an option for each key of a matrix file. Parsing fills the result in the order of the command line, which is the
  * order of the report's columns. `parseMatrix` validates it.
@@ -38,7 +42,7 @@ export function addMatrixOptions(command: CommandUnknownOpts): Readonly<Record<s
     return option;
   };
   const addList = (name: string, description: string): Option =>
-    add(`--${name} <list>`, description, (text) => ({ [name]: text.split(',') }));
+    add(`--${name} <list>`, description, (text) => ({ [name]: valuesOf(name, text) }));
 
   for (const [name, description] of Object.entries(SINGLE_VALUES)) {
     add(`--${name} <value>`, description, (text) => ({ [name]: text }));
@@ -58,7 +62,9 @@ export function addMatrixOptions(command: CommandUnknownOpts): Readonly<Record<s
   }
   for (const type of ['topic', 'broker']) {
     add(`--${type} <name=list>`, `any ${type} config (repeatable)`, (text) =>
-      Object.fromEntries(exactKeyValue(text).map(([name, values]) => [`${type}.${name}`, values.split(',')])),
+      Object.fromEntries(
+        exactKeyValue(text).map(([name, values]) => [`${type}.${name}`, valuesOf(`${type}.${name}`, values)]),
+      ),
     ).helpGroup('Settings:');
   }
   command.addHelpText('after', NOTES);

@@ -63,7 +63,7 @@ it.each([
   ['--rate 0.1 --duration 2s', 'no buyer would arrive'],
   ['--rate 1 --duration 2s --seconds 2', 'they mean the same'],
   ['--stages 5s:5 --crowd --connections 9', '--crowd cannot be used with --connections'],
-  ['--stages 5s:5 --patience 3', '--patience needs --crowd'],
+  ['--stages 5s:5 --patience 3s', '--patience needs --crowd'],
   ['--rate auto', '--rate must be a number above 0'],
   ['--fans 5 --think 99999999h', 'from 0ms to 180000ms'],
   ['--fans 5 --patience 1h', 'from 1s to 300s'],
@@ -106,7 +106,7 @@ it('plans a rehearsal in the whole shop, whose habits can be replaced one by one
 });
 
 it('L4 plans stages that ramp and hold, and only a target gets buyers who behave like the page', () => {
-  const { load, cells } = parse('--stages 10s:0-500,1m:500,10s:0');
+  const { load, cells } = parse('--stages 10s:0-500,1m:500,10s:500-0');
   expect(load?.curve).toEqual([
     [10, 0, 500],
     [60, 500, 500],
@@ -119,20 +119,13 @@ it('L4 plans stages that ramp and hold, and only a target gets buyers who behave
   });
 });
 
-it.each([
-  ['', { rate: 20, seconds: 12, fault: 'stall-postgres' }],
-  [' --rate 50 --duration 8s --fault none', { rate: 50, seconds: 8, fault: 'none' }],
-  [' --work-per-seat 50ms', { 'work-per-seat': 50, fault: 'none' }],
-])('--mode sync,async%s gives both modes the same buyers and the same database', (flags, same) => {
-  expect(parse(`--mode sync,async${flags}`).cells.map(({ settings }) => settings)).toMatchObject([
-    { ...same, mode: 'sync' },
-    { ...same, mode: 'async' },
+it('--mode sync,async gives both modes the same buyers, and adds no fault or limit', () => {
+  const { cells, load } = parse('--mode sync,async --rate 50');
+  expect(cells.map(({ settings }) => settings)).toMatchObject([
+    { rate: 50, fault: 'none', mode: 'sync' },
+    { rate: 50, fault: 'none', mode: 'async' },
   ]);
-});
-
-it('the default stall of --mode sync,async has limits that one mode can meet', () => {
-  const limitsOf = (flags: string) => parse(`--mode sync,async${flags}`).load?.thresholds.map(({ limit }) => limit);
-  expect(['', ' --work-per-seat 50ms', ' --fault none'].map(limitsOf)).toEqual([[1000, 15_000], [], []]);
+  expect(load?.thresholds).toEqual([]);
 });
 
 it('a low rate has a short warm-up', () => {
@@ -177,7 +170,7 @@ it('the command line overrides a study, and a refusal leaves no JUnit file of an
   writeFileSync(junit, 'passed');
   expect(await runSeatlog(['load', study, '--workers', '1,2', '--crowd', '--dry-run'])).toMatchObject({
     code: 0,
-    stdout: 'rate: 5\nseed: 1\nworkers: 1,2\ncrowd: true\n',
+    stdout: 'rate: 5\nseed: 1\nworkers: [1, 2]\ncrowd: true\n',
   });
   expect(existsSync(junit)).toBe(true);
   expect(await runSeatlog(['load', study])).toMatchObject({ code: 2, stderr: expect.stringContaining('line 4: ') });

@@ -22,7 +22,7 @@ Examples:
   seatlog load --fans 600 --seconds 10 --seats 1000 --mix leaving=0
   seatlog load --fans 12000 --seconds 10 --seats 20000 --pace find
   seatlog load --crowd --rate 500 --seconds 20
-  seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:0 --threshold 'confirmP99Ms<2s'
+  seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:20-0 --threshold 'confirmP99Ms<2s'
   seatlog load --rate 200 --duration 20s --repeats 5 --name after && seatlog load compare before after
 
 Exit code: 0 passed, 1 a check failed, 2 no result or a fault without an effect, 99 a limit was missed, 130 interrupted.

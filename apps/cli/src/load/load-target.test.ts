@@ -11,7 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { fakeShop } from '../testing/fake-shop.ts';
 import { runSeatlog } from '../testing/run-seatlog.ts';
 
-const SECOND = '--event gala --rate 10 --seconds 1 --settle 1';
+const SECOND = '--event gala --rate 10 --seconds 1 --settle 1s';
 
 const jsonOf = (stdout: string) => JSON.parse(stdout.trimEnd().split('\n').at(-1) || 'null');
 

@@ -6,6 +6,7 @@ it('reads simulated waiting as people type it, and names its limits', () => {
   expect(['50', '50 ms', '2s'].map(parseWorkPerSeat)).toEqual([50, 50, 2000]);
   expect(['one-rack', 'two zones', 'Two-Regions', '12ms'].map(parseReplicaDistance)).toEqual([0, 1, 30, 12]);
   expect(() => parseWorkPerSeat('6s')).toThrow(/5,?000/);
+  for (const text of ['0.04', '0.0001ms']) expect(() => parseWorkPerSeat(text)).toThrow('not a whole number of ms');
   expect(() => parseReplicaDistance('far')).toThrow(/two-regions/);
 });
 

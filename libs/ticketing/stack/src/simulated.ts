@@ -4,7 +4,7 @@
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseChoice, parseDuration } from '@seatlog/runtime';
+import { InputError, parseChoice, parseDuration, quoted } from '@seatlog/runtime';
 import {
   MAX_REPLICA_DISTANCE_MS,
   MAX_WORK_PER_SEAT_MS,
@@ -32,14 +32,21 @@ export function readSimulated(dataDirectory: string): Simulated {
   }
 }
 
+/** Rounding would turn `0.04`, which is meant as seconds, into no waiting at all. */
+function parseWholeMs(text: string, max: number): number {
+  const ms = parseDuration(text, { unit: 'ms', max });
+  if (Number.isInteger(ms)) return ms;
+  throw new InputError('INVALID_VALUE', `${quoted(text)} is not a whole number of ms`, 'write it like 40ms');
+}
+
 /** Accepts milliseconds or a duration. Throws an `InputError`. */
 export function parseWorkPerSeat(text: string): number {
-  return Math.round(parseDuration(text, { unit: 'ms', max: MAX_WORK_PER_SEAT_MS }));
+  return parseWholeMs(text, MAX_WORK_PER_SEAT_MS);
 }
 
 /** Accepts a preset such as `two-regions`, milliseconds or a duration. Throws an `InputError`. */
 export function parseReplicaDistance(text: string): number {
-  if (/\d/.test(text)) return Math.round(parseDuration(text, { unit: 'ms', max: MAX_REPLICA_DISTANCE_MS }));
+  if (/\d/.test(text)) return parseWholeMs(text, MAX_REPLICA_DISTANCE_MS);
   const presets = Object.keys(REPLICA_DISTANCES) as (keyof typeof REPLICA_DISTANCES)[];
   return REPLICA_DISTANCES[parseChoice(text.trim().replaceAll(/\s+/g, '-'), presets)];
 }

@@ -30,7 +30,7 @@ const LEVELS = [
       level: 'ticketing',
       partitions: '1,4',
       workers: '4',
-      'work-per-seat': '50',
+      'work-per-seat': '50ms',
       rate: '60',
       seconds: '8',
       repeats: '1',

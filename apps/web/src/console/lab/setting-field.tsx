@@ -28,11 +28,12 @@ export function SettingField({ setting, values, onChange }: SettingFieldProps) {
   };
   const add = (input: HTMLInputElement) => {
     // Faults and factors have fractions, as in kill-leader@1.500s.
-    const isWhole = name !== 'pace' && !/[a-z]/i.test(input.value);
+    const isWhole = name !== 'time-factor' && !/[a-z]/i.test(input.value);
     const grouped = isWhole ? GROUPED_NUMBER.exec(input.value)?.[0] : undefined;
     setAmbiguous(grouped);
     if (grouped !== undefined) return;
-    const added = input.value.split(/[\s,;]+/).filter((value) => value !== '');
+    const withUnits = input.value.replaceAll(/(?<=\d)\s+(?=(?:ms|s|m|h)\b)/g, '');
+    const added = withUnits.split(/[\s,;]+/).filter((value) => value !== '');
     input.value = '';
     onChange([...new Set([...values, ...added])]);
   };

@@ -41,7 +41,8 @@ export function parseDuration(text: string, options: Bounds & { readonly unit?: 
     const isFraction = unit !== 'ms' && /^\d+\.\d+\s*$/.test(amount);
     total += (isFraction ? Number(amount) : parseNumber(amount)) * previous;
   }
-  return withinBounds(text, Math.round(total * 1000) / 1000, bounds, ' ms');
+  // The rounding removes the error of a product such as 0.07 × 1000, but must not turn a positive time into 0.
+  return withinBounds(text, Math.round(total * 1000) / 1000 || total, bounds, ' ms');
 }
 
 /** Returns the bytes of `16384`, `512 B`, `16KiB` or `1.5Gi`. `16k` and `16KB` are ambiguous. */
