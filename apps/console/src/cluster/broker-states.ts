@@ -70,7 +70,7 @@ export class BrokerStates {
     const broker = this.#brokers.get(brokerId);
     const process = this.processOf(brokerId)?.state;
     if (process === 'paused' || process === 'down') return process;
-    if (!broker?.isConnected) return process === 'starting' || process === 'stopping' ? process : 'down';
+    if (!broker?.isConnected) return process === 'running' ? 'silent' : (process ?? 'down');
     return broker.node !== null && now - broker.seenAt > SILENCE_MS ? 'silent' : null;
   }
 }

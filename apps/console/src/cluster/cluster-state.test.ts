@@ -1,4 +1,4 @@
-import type { BrokerChange, NodeReport, ReplicaReport } from '@seatlog/view-contracts';
+import type { BrokerChange, NodeReport, ReplicaReport, StageProcess } from '@seatlog/view-contracts';
 import { describe, expect, it } from 'vitest';
 import { ClusterState } from './cluster-state.ts';
 
@@ -68,6 +68,13 @@ describe('ClusterState', () => {
       controller: 'none',
       replicas: [{ status: 'down', logEndOffset: 15 }, { logEndOffset: 10 }],
     });
+  });
+
+  it('does not call a broker down whose process runs', () => {
+    const { brokers } = twoBrokers().state;
+    brokers.processes = [{ name: 'broker-1', state: 'running' } as StageProcess];
+    brokers.lost(1);
+    expect(brokers.view(1, 0).status).toBe('silent');
   });
 
   it('never shows a follower ahead of its leader or below the high watermark, whichever reports first', () => {

@@ -5,7 +5,7 @@ import { FailureMessage, Page, Scrolls } from '../page.tsx';
 import { countOf, formatTime } from '../../page/formats.ts';
 import { BrokerButtons } from './broker-buttons.tsx';
 import styles from './cluster-page.module.css';
-import { brokersDo, epochColour, isServing, statusTexts } from './cluster-texts.ts';
+import { epochColour, findingOf, isServing, statusTexts } from './cluster-texts.ts';
 import { ControllerNotice, Figure, StaleNotice, usePause, Waiting } from './live.tsx';
 import { groupPath, isForExperiments, isInternal, ORDERS, partitionPath, PLAYGROUND, topicPath } from './paths.ts';
 import { useActions } from './use-actions.ts';
@@ -89,19 +89,6 @@ export default function ClusterPage() {
 function rankOf(topic: string): number {
   if (isInternal(topic)) return 3;
   return isForExperiments(topic) ? 2 : Number(topic !== ORDERS);
-}
-
-function findingOf({ brokers, partitions }: ClusterView): string {
-  const stopped = brokers.filter((broker) => !isServing(broker));
-  const ids = stopped.map(({ brokerId }) => brokerId);
-  const leaderless = partitions.filter(({ leader }) => leader === null || ids.includes(leader)).length;
-  const degraded = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length;
-  const [first] = stopped;
-  const running = `${countOf(brokers.length, 'broker is', 'brokers are')} running`;
-  const state = first === undefined ? running : brokersDo(ids, `is ${statusTexts[first.status]}`, 'are not running');
-  if (leaderless > 0) return `${state}, and ${countOf(leaderless, 'partition needs', 'partitions need')} a new leader`;
-  if (first !== undefined) return `${state}, but every partition has a leader`;
-  return `${state}, and ${degraded === 0 ? 'every replica is in sync' : `replicas of ${countOf(degraded, 'partition')} are behind`}`;
 }
 
 function BrokerState({ broker, cluster }: { readonly broker: BrokerView; readonly cluster: ClusterView }) {

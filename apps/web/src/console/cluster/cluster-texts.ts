@@ -1,5 +1,5 @@
-import type { BrokerStatus, BrokerView } from '@seatlog/view-contracts';
-import { formatMillisecond, formatNumber } from '../../page/formats.ts';
+import type { BrokerStatus, BrokerView, ClusterView } from '@seatlog/view-contracts';
+import { countOf, formatMillisecond, formatNumber } from '../../page/formats.ts';
 
 /** Each one completes "Broker 2 is". */
 export const statusTexts: Readonly<Record<BrokerStatus, string>> = {
@@ -25,6 +25,29 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 /** `Broker 2 is`, `Brokers 1 and 3 are` */
 export const brokersDo = (ids: readonly number[], one: string, many: string): string =>
   `${capitalize(brokersText(ids))} ${ids.length === 1 ? one : many}`;
+
+/** `Broker 1 is down, brokers 2 and 3 are not responding` */
+function outagesText(brokers: readonly BrokerView[]): string {
+  const parts = Array.from(
+    Map.groupBy(brokers, ({ status }) => status),
+    ([status, same]) =>
+      `${brokersText(same.map(({ brokerId }) => brokerId))} ${same.length === 1 ? 'is' : 'are'} ${statusTexts[status]}`,
+  );
+  return capitalize(parts.join(', '));
+}
+
+/** A broker whose reports are late may only be busy, so it counts as a leader until the controller replaces it. */
+export function findingOf({ brokers, partitions }: Pick<ClusterView, 'brokers' | 'partitions'>): string {
+  const absent = brokers.filter((broker) => !isServing(broker));
+  const stopped = absent.flatMap(({ brokerId, status }) => (status === 'silent' ? [] : brokerId));
+  const leaderless = partitions.filter(({ leader }) => leader === null || stopped.includes(leader)).length;
+  const degraded = partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length;
+  const state = outagesText(absent) || `${countOf(brokers.length, 'broker is', 'brokers are')} running`;
+  if (leaderless > 0) return `${state}, and ${countOf(leaderless, 'partition needs', 'partitions need')} a new leader`;
+  if (stopped.length < absent.length) return state;
+  if (absent.length > 0) return `${state}, but every partition has a leader`;
+  return `${state}, and ${degraded === 0 ? 'every replica is in sync' : `replicas of ${countOf(degraded, 'partition')} are behind`}`;
+}
 
 /** `1857–1861`. Both ends are included. */
 export const rangeText = (first: number, last: number): string => (first === last ? `${first}` : `${first}–${last}`);

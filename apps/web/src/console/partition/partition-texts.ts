@@ -69,13 +69,11 @@ function blockedFinding(view: PartitionView): Finding {
   const ids = blockersOf(view);
   const waiting = logEndOf(view) - view.highWatermark;
   const rule = `${COMMIT_RULE} ${brokersDo(ids, 'is', 'are')} still in the set`;
-  if (waiting === 0)
-    return [
-      `${brokersDo(ids, 'has', 'have')} stopped. Nothing has been written since.`,
-      `${rule}, so the next record has to wait.`,
-    ];
+  const isSilent = view.replicas.some(({ brokerId, status }) => ids.includes(brokerId) && status === 'silent');
+  const state = isSilent ? `${brokersDo(ids, 'is', 'are')} not responding` : `${brokersDo(ids, 'has', 'have')} stopped`;
+  if (waiting === 0) return [`${state}. Nothing has been written since.`, `${rule}, so the next record has to wait.`];
   return [
-    `${brokersDo(ids, 'has stopped, and holds', 'have stopped, and hold')} back the high watermark`,
+    `${state}, and ${ids.length === 1 ? 'holds' : 'hold'} back the high watermark`,
     `${rule}, so ${countOf(waiting, 'record has', 'records have')} to wait.`,
   ];
 }
