@@ -6,7 +6,7 @@ import {
   type TokenSecrets,
   verifyStatusToken,
 } from '@seatlog/booking';
-import { OrderRepository, CatalogueRepository } from '@seatlog/booking-database';
+import { OrderRepository, CatalogueRepository, scheduleOf } from '@seatlog/booking-database';
 import { errorMessage } from '@seatlog/runtime';
 import { CheckoutStore } from '@seatlog/seat-lock';
 import { describeSeat } from '@seatlog/seating-plans';
@@ -63,8 +63,7 @@ export class SessionOrdersService {
         status,
         eventId,
         eventName: event.name,
-        startsAt: event.startsAt.toISOString(),
-        timeZone: event.timeZone,
+        ...scheduleOf(event),
         seats: kept.map(({ seatId, amount }) => {
           const seat = seats.get(seatId);
           const price = { amount, currency };
