@@ -99,7 +99,7 @@ export class ServiceTrial extends SaleTrial {
     };
   }
 
-  async #check({ failures }: LoadResult, signal: AbortSignal): Promise<Aftermath> {
+  async #check({ failures, counts }: LoadResult, signal: AbortSignal): Promise<Aftermath> {
     const { plan, settings, watcher } = this;
     const hadFault = settings.fault !== 'none';
     const audit = this.observer.audit(watcher.orders, Boolean(this.#stack?.cluster));
@@ -113,7 +113,7 @@ export class ServiceTrial extends SaleTrial {
     this.#partitions = await this.observer.partitions();
     const checked = serviceVerdict({
       ...{ topic: plan.topic, group: plan.group, orders, rest, failures },
-      unanswered: (await this.generator.call('unanswered')).length,
+      unanswered: counts.undecided,
       afterFaults: hadFault ? await this.#askAgain(orders, signal) : null,
       knowsAllBuyers: this.#stack !== null,
       expectedLoss: expectedLoss(settings) === 'none' ? 'none' : 'possible',

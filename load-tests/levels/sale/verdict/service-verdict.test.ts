@@ -52,7 +52,7 @@ it('L29 calls an order lost if the log lacks it, whatever its status', () => {
 it('L29 names what it could not check', () => {
   const otherGroups = [{ id: 'mails', hasMembers: true, unread: null }];
   expect(verdictOf({ unanswered: 3 }, { ...UNSEEN_LOG, otherGroups }).unchecked?.join('\n')).toMatch(
-    /needs "topic".*\n.*"group".*\n.*the group mails.*\n.*stored for 3 requests/,
+    /needs "topic".*\n.*"group".*\n.*the group mails.*\n.*stored for 3 buyers/,
   );
 });
 

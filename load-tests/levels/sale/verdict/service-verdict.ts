@@ -16,7 +16,7 @@ export interface ServiceFacts extends Pick<LoadPlan, 'topic' | 'group'> {
   readonly afterFaults: Answers | null;
   /** The failed requests by reason. */
   readonly failures: Readonly<Record<string, number>>;
-  /** How many requests have failed, and never got an id. */
+  /** How many buyers have given up after an error. */
   readonly unanswered: number;
   /** Other people may buy the seats of a target. */
   readonly knowsAllBuyers: boolean;
@@ -102,7 +102,7 @@ function uncheckedOf({ rest, topic, unanswered, afterFaults }: ServiceFacts): st
       `which orders ${topic} has. Its records were only counted, because none contains a key, a buyer or a long id`,
     unread === null && `whether the workers have read each record. That needs "topic" and "group"${needs}`,
     ...idle.map(({ id }) => `the work of the group ${id}, which has not committed all of its records`),
-    unanswered > 0 && `whether an order was stored for ${counted(unanswered, 'request')} that got an error and no id`,
+    unanswered > 0 && `whether an order was stored for ${counted(unanswered, 'buyer')} who got an error and no id`,
     `what the database holds, ${otherGroups === null ? 'other consumers' : 'consumers without a group'}, and a key that is reused for another order. The test sees an order only through status()`,
   ].flatMap((what) => (what ? `Not checked: ${what}.` : []));
 }
