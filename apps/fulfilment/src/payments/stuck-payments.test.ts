@@ -209,6 +209,32 @@ it.each(['the provider executes it late', 'an operator retries it'])(
   },
 );
 
+it.each(['outcome_unknown', 'unclear_after_restore'])(
+  'P4: retrying all refunds leaves out those with %s, also beside a refused one of the same payment',
+  async (doubt) => {
+    const all = [await buy(), await buy(), await buy()];
+    await payments.wakePayments(all);
+    await untilSettled();
+    const failed = { seatIds: [], amount: 100, status: 'FAILED', retries: 0, failuresSeen: 0, since: Date.now() };
+    for (const [index, failures] of [[doubt], ['card_closed'], ['card_closed', doubt]].entries()) {
+      const refunds = JSON.stringify(failures.map((failure) => ({ ...failed, refundId: randomUUID(), failure })));
+      await fixture.database
+        .updateTable('payments')
+        .set({ refunds })
+        .where('order_id', '=', all[index]!.orderId)
+        .execute();
+    }
+    expect(await problemsOf(all[2]!)).toMatchObject([{ reason: doubt }]);
+    const { failedRefunds } = await payments.readEventMoney(EVENT);
+    expect([failedRefunds, await payments.retryRefundsOfEvent(EVENT)]).toEqual([2, 2]);
+    await untilSettled();
+    const made = await Promise.all(all.map(({ reference }) => gateway.refundsOf(reference)));
+    expect(made).toMatchObject([[], [{ amount: 100 }], [{ amount: 100 }]]);
+    expect(await Promise.all(all.map(problemsOf))).toMatchObject([[{ reason: doubt }], [], [{ reason: doubt }]]);
+    expect(await payments.readEventMoney(EVENT)).toMatchObject({ failedRefunds: 0 });
+  },
+);
+
 it('T21: an unsettled order whose payment the database refuses holds up no other', async () => {
   const all = [await buy(), await buy(), await buy()];
   const [refused, ...others] = all.toSorted((one, other) => one.orderId.localeCompare(other.orderId));

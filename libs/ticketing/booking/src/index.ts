@@ -34,6 +34,7 @@ export type { PaymentEvent } from './records/payment-events.ts';
 export type { OrderConfirmed, SeatsEnded } from './records/payment-events.ts';
 export {
   cancellationReasonOf,
+  DOUBTFUL_FAILURES,
   nextStep,
   OUTCOME_UNKNOWN,
   type PaidOrder,
@@ -49,6 +50,7 @@ export {
   repaidAmount,
   repayFailedRefunds,
   retryFailedRefunds,
+  retryRefusedRefunds,
   returnsBetween,
   type SettlementStep,
   withProviderState,

@@ -85,7 +85,7 @@ export interface SaleMoney {
   /** Failed refunds, and payments about which the provider does not respond. */
   readonly stuck: number;
   readonly failedCaptures: number;
-  /** Payments with a failed refund. `POST /api/sale/:eventId/refunds/retry` retries all of them. */
+  /** Payments with a refund that has certainly failed. `POST /api/sale/:eventId/refunds/retry` retries only those refunds. */
   readonly failedRefunds: number;
   /** The length of the whole list of problems. */
   readonly stuckCount: number;

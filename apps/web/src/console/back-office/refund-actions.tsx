@@ -16,6 +16,18 @@ interface RefundActionsProps {
   readonly onChange: () => void;
 }
 
+/** The warnings beside a failed refund whose money the buyer may have, by its reason. */
+export const REFUND_DOUBTS: ReadonlyMap<string | null, string> = new Map([
+  [
+    'outcome_unknown',
+    'The provider may still make it. Ask there before you retry or repay it, or the buyer can get it twice.',
+  ],
+  [
+    'unclear_after_restore',
+    'You may have repaid it before the restore. Check your transfers before you retry it, or the buyer can get it twice.',
+  ],
+]);
+
 /** The decisions that need a confirmation and a note. */
 const DECISIONS = {
   repayment: {

@@ -7,7 +7,7 @@ import { usePolled } from '../../page/use-polled.ts';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import styles from './money.module.css';
-import { RefundActions } from './refund-actions.tsx';
+import { REFUND_DOUBTS, RefundActions } from './refund-actions.tsx';
 
 const POLL_MS = 2000;
 const PROBLEMS: Readonly<Record<StuckPayment['problem'], { title: string; remedy: string; isOver?: true }>> = {
@@ -37,11 +37,6 @@ const PROBLEMS: Readonly<Record<StuckPayment['problem'], { title: string; remedy
 const NOT_FOUND: (typeof PROBLEMS)['no-response'] = {
   title: 'Not found at the provider',
   remedy: 'It is looked up less and less often. Correct the key and retry, or close it if it does not exist.',
-};
-
-const OUTCOME_UNKNOWN: (typeof PROBLEMS)['refund-failed'] = {
-  title: 'Refund unconfirmed',
-  remedy: 'The provider may still make it. Ask there before you retry or repay it, or the buyer can get it twice.',
 };
 
 export function StuckPayments({ event, money }: { readonly event: Sale['event']; readonly money: SaleMoney }) {
@@ -94,7 +89,8 @@ export function StuckPayments({ event, money }: { readonly event: Sale['event'];
 }
 
 function describe({ problem, reason, isNotFound }: StuckPayment): (typeof PROBLEMS)[StuckPayment['problem']] {
-  if (problem === 'refund-failed' && reason === 'outcome_unknown') return OUTCOME_UNKNOWN;
+  const doubt = problem === 'refund-failed' ? REFUND_DOUBTS.get(reason) : undefined;
+  if (doubt !== undefined) return { title: 'Refund unconfirmed', remedy: `${doubt} “Retry all” leaves it out.` };
   return isNotFound && problem === 'no-response' ? NOT_FOUND : PROBLEMS[problem];
 }
 

@@ -1,6 +1,6 @@
 import type { OperatorOrderDetails, PaymentStep } from '@seatlog/contracts';
 import { formatMoney, formatSecond } from '../../page/formats.ts';
-import { RefundActions } from '../back-office/refund-actions.tsx';
+import { REFUND_DOUBTS, RefundActions } from '../back-office/refund-actions.tsx';
 import styles from './orders.module.css';
 
 const STEPS: Readonly<Record<PaymentStep['type'], string>> = {
@@ -56,6 +56,7 @@ export function OrderPayments({
               </li>
             ))}
           </ol>
+          {hasFailedRefund && <Doubt history={history} />}
           {hasFailedRefund && (
             <RefundActions
               performance={order.performance}
@@ -69,4 +70,10 @@ export function OrderPayments({
       ))}
     </>
   );
+}
+
+function Doubt({ history }: { readonly history: readonly PaymentStep[] }) {
+  const step = history.findLast(({ type, detail }) => type === 'refund-failed' && REFUND_DOUBTS.has(detail));
+  if (step === undefined) return null;
+  return <p class="message alarm">A refund is unconfirmed. {REFUND_DOUBTS.get(step.detail)}</p>;
 }

@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import {
   cancellationReasonOf,
+  DOUBTFUL_FAILURES,
   OUTCOME_UNKNOWN,
   type PaidOrder,
   type PartitionKeyType,
@@ -15,6 +16,7 @@ import {
   refundedAmount,
   repayFailedRefunds,
   retryFailedRefunds,
+  retryRefusedRefunds,
 } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
 import { cancelOrdersIn } from '../cancellations/cancel-orders.ts';
@@ -71,6 +73,10 @@ export const paymentColumns = sql`
   capture_failure AS "captureFailure", refunds, provider_refunds AS "providerRefunds", disputes`;
 
 export const hasFailedRefund = sql`payments.refunds @> '[{"status": "FAILED"}]'`;
+/** The payments that `retryRefusedRefunds` changes. */
+export const hasRefusedRefund = sql`(${hasFailedRefund} AND EXISTS (
+  SELECT FROM jsonb_to_recordset(payments.refunds) AS refund (status text, failure text)
+  WHERE refund.status = 'FAILED' AND coalesce(failure, '') <> ALL(${DOUBTFUL_FAILURES}::text[])))`;
 export const hasOpenDispute = sql`payments.disputes @> '[{"status": "open"}]'`;
 /** The code is that of `UnknownPaymentError`. */
 export const isNotFound = sql`(error_code IS NOT DISTINCT FROM 'PAYMENT_UNKNOWN' AND attempts >= ${STUCK_AFTER_ATTEMPTS})`;
@@ -162,16 +168,16 @@ export async function retryPayment(database: BookingDatabase, key: PaymentKey): 
   });
 }
 
-/** Requests all failed refunds of an event again. Returns the number of their payments. */
+/** Requests the failed refunds of an event again, except those that may have been paid. Returns the number of their payments. */
 export async function retryRefundsOfEvent(database: BookingDatabase, eventId: string): Promise<number> {
   const { rows } = await sql<PaymentKey>`
-    SELECT order_id AS "orderId", reference FROM payments WHERE event_id = ${eventId} AND ${hasFailedRefund}`.execute(
+    SELECT order_id AS "orderId", reference FROM payments WHERE event_id = ${eventId} AND ${hasRefusedRefund}`.execute(
     database,
   );
   await new DatabaseBatches(MAX_RETRIES_PER_TRANSACTION).forEach(rows, async (part) => {
     const keys = sql`(reference, order_id) IN (
       SELECT reference, "orderId" FROM jsonb_to_recordset(${JSON.stringify(part)}::jsonb) AS key (reference text, "orderId" uuid))`;
-    await changeRefunds(database, keys, (payment) => retryFailedRefunds(payment, Date.now()));
+    await changeRefunds(database, keys, (payment) => retryRefusedRefunds(payment, Date.now()));
   });
   return rows.length;
 }

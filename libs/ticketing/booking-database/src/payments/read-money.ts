@@ -5,7 +5,7 @@ import { type SelectQueryBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { ageMs } from '../connection/expressions.ts';
 import type { BookingSchema } from '../schema.ts';
-import { hasFailedRefund } from './payments.ts';
+import { hasFailedRefund, hasRefusedRefund } from './payments.ts';
 import { isIssued, isUnsettled, orderTotal } from './reconcile-payments.ts';
 import { owedBy, pageOf, problemsOf } from './stuck-payments.ts';
 
@@ -78,7 +78,7 @@ export async function readEventMoney(database: BookingDatabase, eventId: string)
       coalesce(sum(${owedBy('REPAID')}) FILTER (WHERE refunds @> '[{"status": "REPAID"}]'), 0)::bigint AS repaid,
       (SELECT coalesce(sum(amount), 0) FROM stuck WHERE problem IN ('refund-failed', 'no-response'))::bigint AS stuck,
       (SELECT coalesce(sum(amount), 0) FROM stuck WHERE problem = 'disputed')::bigint AS disputed,
-      (SELECT count(*) FROM stuck WHERE problem = 'refund-failed') AS "failedRefunds",
+      (SELECT count(*) FROM of_event AS payments WHERE ${hasRefusedRefund}) AS "failedRefunds",
       (SELECT count(*) FROM stuck) AS "stuckCount",
       ${pageOf(sql`stuck`, 1)} AS "stuckPayments"
     FROM of_event`.execute(database);

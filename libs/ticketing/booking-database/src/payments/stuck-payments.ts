@@ -1,4 +1,5 @@
 /** The payments that an operator must act on, or should know about. */
+import { DOUBTFUL_FAILURES } from '@seatlog/booking';
 import type { StuckPayment } from '@seatlog/contracts';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
@@ -29,6 +30,11 @@ export function owedBy(...statuses: readonly string[]): RawBuilder<unknown> {
 
 const isMadeElsewhere = sql`item ->> 'refundId' IS NULL AND item ->> 'status' <> 'failed'`;
 const isWithoutResponse = sql`error IS NOT NULL AND attempts >= ${STUCK_AFTER_ATTEMPTS}`;
+/** A doubtful failure comes first, because a retry of the payment sends all its failed refunds. */
+const failureOfRefund = sql`(
+  SELECT item ->> 'failure' FROM jsonb_array_elements(refunds) WITH ORDINALITY AS listed (item, place)
+  WHERE item ->> 'status' = 'FAILED'
+  ORDER BY item ->> 'failure' = ANY(${DOUBTFUL_FAILURES}::text[]) DESC NULLS LAST, place LIMIT 1)`;
 
 /** Each problem of each payment of an event. */
 export function problemsOf(eventId: string): RawBuilder<unknown> {
@@ -36,7 +42,7 @@ export function problemsOf(eventId: string): RawBuilder<unknown> {
   return sql`
     SELECT order_id AS "orderId", reference, found.* FROM payments CROSS JOIN LATERAL (
       SELECT CASE WHEN ${hasFailedRefund} THEN 'refund-failed' ELSE 'no-response' END AS problem,
-             coalesce(jsonb_path_query_first(refunds, '$[*] ? (@.status == "FAILED").failure') #>> '{}', error) AS reason,
+             coalesce(${failureOfRefund}, error) AS reason,
              CASE WHEN status = 'CAPTURED' THEN ${owedBy('REQUESTED', 'PENDING', 'FAILED')} ELSE amount END AS amount,
              due_since AS at, ${isNotFound} AS "isNotFound"
       WHERE ${hasFailedRefund} OR (${isWithoutResponse})

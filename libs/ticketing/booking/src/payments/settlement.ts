@@ -99,6 +99,8 @@ const MAX_EARLIER_FAILURES = 10;
 const UNCLEAR = 'unclear_after_restore';
 /** Why a refund has failed that the provider may still execute. Only an operator may send it again (P4). */
 export const OUTCOME_UNKNOWN = 'outcome_unknown';
+/** After these failures, the buyer may have the money. So such a refund is only retried by itself, and never with others. */
+export const DOUBTFUL_FAILURES: readonly string[] = [OUTCOME_UNKNOWN, UNCLEAR];
 
 /**
  * Adds what the order demands of the payment, and returns the same object if that is nothing. Store the result before
@@ -208,7 +210,7 @@ export function withProviderState(payment: Payment, found: ProviderState, now: n
   };
   // A failed refund waits for the end of the dispute too, so that nobody repays money that the bank then takes again.
   if (!hasDispute(adopted, 'open')) return adopted;
-  return retryFailedRefunds(adopted, now, ({ failure }) => failure !== OUTCOME_UNKNOWN);
+  return retryRefusedRefunds(adopted, now);
 }
 
 /**
@@ -276,6 +278,11 @@ export function retryFailedRefunds(
     return { ...withStatus(refund, 'REQUESTED', now), retries: refund.retries + 1 };
   });
   return { ...payment, refunds };
+}
+
+/** Retries only the failed refunds whose money has certainly not reached the buyer. */
+export function retryRefusedRefunds(payment: Payment, now: number): Payment {
+  return retryFailedRefunds(payment, now, ({ failure }) => !DOUBTFUL_FAILURES.includes(failure ?? ''));
 }
 
 /** Ends the failed refunds, because an operator has paid the buyer another way. */
