@@ -232,6 +232,17 @@ export interface LastEventFilesTable {
   bytes: Buffer;
 }
 
+export interface AppliedEventFilesTable {
+  event_id: string;
+  path: string;
+  event_created_at: Date;
+  revision: number;
+}
+
+export interface StartFilesTable {
+  path: string;
+}
+
 export interface UnfinishedEventsTable {
   event_id: string;
 }
@@ -312,6 +323,8 @@ export interface BookingSchema {
   event_parts: EventPartsTable;
   packed_halls: PackedHallsTable;
   last_event_files: LastEventFilesTable;
+  applied_event_files: AppliedEventFilesTable;
+  start_files: StartFilesTable;
   unfinished_events: UnfinishedEventsTable;
   log_positions: LogPositionsTable;
   log_losses: LogLossesTable;
