@@ -32,6 +32,7 @@ spec:
             - { name: SEATLOG_TARGET, value: 'http://booking-api' }
             - { name: SEATLOG_LAB_DIR, value: /var/lib/seatlog/backups/lab }
             - { name: BACKUP_FOLDER, value: /var/lib/seatlog/backups }
+            - { name: EVENTS_FOLDER, value: /var/lib/seatlog/events }
             - { name: SEATLOG_COMMAND, value: kubectl exec deploy/seatlog -- seatlog }
           # An upgrade lets running commands end. The brackets keep the pattern from matching this command.
           lifecycle:
@@ -39,9 +40,12 @@ spec:
               exec: { command: [bash, -c, 'while grep -qs "[a]pps/cli/" /proc/*/cmdline; do sleep 1; done'] }
           volumeMounts:
             - { name: backups, mountPath: /var/lib/seatlog/backups }
+            - { name: events, mountPath: /var/lib/seatlog/events, readOnly: true }
       volumes:
         - name: backups
           persistentVolumeClaim: { claimName: backups }
+        - name: events
+          configMap: { name: events, optional: true }
 ---
 apiVersion: batch/v1
 kind: CronJob

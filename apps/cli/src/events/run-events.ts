@@ -22,7 +22,7 @@ import {
   checkPlan,
   starterEvent,
 } from '@seatlog/event-files';
-import { applyEventDefinitions, type ApplyProgress, summarizeEvent } from '@seatlog/provisioning';
+import { applyEventDefinitions, type ApplyProgress, rememberApplied, summarizeEvent } from '@seatlog/provisioning';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime, performanceName, saleStateAt } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
@@ -125,10 +125,14 @@ export async function applyFiles(
           const plan = () => applyEventDefinitions(database, events, { dryRun: true });
           if (dryRun) return plan();
           if (options.yes !== true && options.json !== true) await confirmMoves(context, nameOf, plan);
-          return applyEventDefinitions(database, events, { onProgress }).catch((error: unknown) => {
+          const outcomes = await applyEventDefinitions(database, events, { onProgress }).catch((error: unknown) => {
             if (isStoring) context.note('Some changes may be stored. Run the command again to apply the rest.');
             throw error;
           });
+          const folder = context.terminal.env['EVENTS_FOLDER'];
+          const startFolder = folder && existsSync(folder) ? folder : undefined;
+          for (const file of events) await rememberApplied(database, file, startFolder);
+          return outcomes;
         });
   const refused = results.flatMap(({ eventId, refusals }) => refusals.map((refusal) => `${eventId}: ${refusal}`));
   const lines = results.flatMap(({ eventId, outcome, seats, changes, notes }) => {

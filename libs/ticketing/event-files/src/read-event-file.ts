@@ -24,7 +24,7 @@ export function eventFilesIn(folder: string): string[] {
   return names.sort().map((name) => join(folder, name));
 }
 
-export type EventFile = PackedEvent & Pick<ParsedEvent, 'warnings'>;
+export type EventFile = PackedEvent & Pick<ParsedEvent, 'warnings'> & { readonly path: string };
 
 /**
  * Reads files and folders, and throws the problems of all of them together. The halls are packed, because there may be
@@ -39,14 +39,14 @@ export function readEventFiles(paths: readonly string[], warn: (warning: FilePro
   });
   const isSeason = files.some((file) => file !== paths[0]);
   const problems: FileProblem[] = [];
-  const events = new Map<string, { readonly file: string; readonly event: EventFile }>();
+  const events = new Map<string, EventFile>();
   for (const file of new Set(files)) {
     try {
       const parsed = readEventFile(file);
-      const event = { ...packEvent(parsed), warnings: parsed.warnings };
+      const event = { ...packEvent(parsed), warnings: parsed.warnings, path: file };
       const other = events.get(event.details.eventId);
-      if (other === undefined) events.set(event.details.eventId, { file, event });
-      else problems.push({ file, line: null, message: `${other.file} has the same id` });
+      if (other === undefined) events.set(event.details.eventId, event);
+      else problems.push({ file, line: null, message: `${other.path} has the same id` });
     } catch (error) {
       if (!(error instanceof EventFileError)) throw error;
       if (isSeason && error instanceof PlanMismatchError && endOf(error.details).getTime() <= Date.now()) {
@@ -56,8 +56,8 @@ export function readEventFiles(paths: readonly string[], warn: (warning: FilePro
     }
   }
   if (problems.length > 0) throw new EventFileError(problems);
-  for (const { event } of events.values()) for (const warning of event.warnings) warn(warning);
-  return [...events.values()].map(({ event }) => event);
+  for (const event of events.values()) for (const warning of event.warnings) warn(warning);
+  return [...events.values()];
 }
 
 /** The dates move by whole years, because a new demo must have its events in the future. */

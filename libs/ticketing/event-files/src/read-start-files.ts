@@ -9,6 +9,7 @@ import { type EventFile, eventFilesIn, readEventFile, readEventFiles } from './r
 export interface UnreadableFile {
   /** From the line `id` of the file, or else from its name. It only names the event in the report. */
   readonly eventId: string;
+  readonly path: string;
   readonly error: InputError;
 }
 
@@ -32,10 +33,13 @@ export function readStartFiles(
     return {
       events: readEventFiles(single, warn),
       unreadable: [
-        ...unreadable.flatMap(({ eventId, error: own }) => (own === undefined ? [] : { eventId, error: own })),
+        ...unreadable.flatMap(({ file, eventId, error: own }) =>
+          own === undefined ? [] : { eventId, path: file, error: own },
+        ),
         ...sameIds.flatMap(([first, ...others]) =>
           others.map(({ file, eventId }) => ({
             eventId,
+            path: file,
             error: new EventFileError([{ file, line: null, message: `${first?.file} has the same id` }]),
           })),
         ),
