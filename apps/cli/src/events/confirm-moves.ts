@@ -22,5 +22,6 @@ export async function confirmMoves(
     context.note(`  ${terminalText(nameOf(eventId))}`);
     for (const line of [...changes, ...notes]) context.note(`  ${terminalText(line)}`);
   }
-  await confirm(context, 'A mail cannot be taken back. Apply the changes?');
+  const sendsMail = moved.some(({ move }) => move?.endsEvent !== true);
+  await confirm(context, `${sendsMail ? 'A mail cannot be taken back. ' : ''}Apply the changes?`);
 }

@@ -58,7 +58,10 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   expect(await daysToCancel()).toBeCloseTo(14, 0);
   await apply({ startsAt: new Date(Date.now() + 3 * DAY_MS).toISOString().slice(0, 16) });
   expect(await daysToCancel()).toBeCloseTo(3, 0);
-  await apply({ startsAt: '2021-01-01 20:00' });
+  const past = { startsAt: '2021-01-01 20:00' };
+  expect((await apply(past, [], 'no\n')).stderr).toContain('ends the sale and closes the door for 2 buyers');
+  expect(await daysToCancel()).toBeCloseTo(3, 0);
+  await apply(past);
   expect(await countMails()).toBe(5);
 });
 

@@ -41,10 +41,12 @@ export interface EventOutcome {
   /** Seats for sale. */
   readonly seats: number;
   /** One line per change, or the description of a new event. */
+  /** Set if the event is over after the change. That sends no mail. */
+  readonly endsEvent?: true;
   readonly changes: readonly string[];
   readonly refusals: readonly string[];
   readonly notes: readonly string[];
-  /** Set if the event has orders, and gets a new start or venue. */
+  /** Set if the event has orders, and gets a new start or venue, or is ended by the change. */
   readonly move?: EventMove;
   /** Set if the event is refused because the one with this id sells the same performance. */
   readonly twinId?: string;

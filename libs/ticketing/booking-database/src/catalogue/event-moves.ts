@@ -59,11 +59,15 @@ export async function planMove(database: BookingDatabase, from: EventDetails, to
   const untilStart = (time: number): Date => new Date(Math.min(time, to.startsAt.getTime()));
   const earlier = latest.rows[0]?.until ?? null;
   const reopenedUntil = earlier && untilStart(earlier.getTime());
-  if (!(hasNewDate || hasNewVenue) || endOf(to).getTime() <= now) return { move: null, previous, reopenedUntil };
+  const isOver = endOf(to).getTime() <= now;
+  const isMove = isOver ? endOf(from).getTime() > now : hasNewDate || hasNewVenue;
+  if (!isMove) return { move: null, previous, reopenedUntil };
   const { rows } = await sql<Pick<EventMove, 'orders' | 'notified'>>`
     SELECT count(*) AS orders, count(email) AS notified FROM orders LEFT JOIN contacts ON order_id = id
     WHERE event_id = ${to.eventId} AND status = 'CONFIRMED'`.execute(database);
   const { orders = 0, notified = 0 } = rows[0] ?? {};
+  if (isOver)
+    return { move: { hasNewDate, hasNewVenue, orders, notified: 0, endsEvent: true }, previous, reopenedUntil };
   return {
     move: { hasNewDate, hasNewVenue, orders, notified },
     previous,
@@ -77,7 +81,7 @@ export async function recordMove(
   eventId: string,
   { move, previous, reopenedUntil }: MovePlan,
 ): Promise<void> {
-  if (move === null) return;
+  if (move === null || move.endsEvent) return;
   await sql`SELECT pg_advisory_xact_lock(${MOVE_LOCK})`.execute(transaction);
   await sql`
     INSERT INTO event_moves (event_id, moved_at, previous, refundable_until)
@@ -125,9 +129,10 @@ async function insertNotices(
 }
 
 /** For the person who applies the file. */
-export function describeMove({ hasNewDate, hasNewVenue, orders, notified }: EventMove): string {
+export function describeMove({ hasNewDate, hasNewVenue, orders, notified, endsEvent }: EventMove): string {
   const news = [hasNewDate ? 'date' : [], hasNewVenue ? 'venue' : []].flat().join(' and ');
   const buyers = (count: number): string => `${count.toLocaleString('en')} buyer${count === 1 ? '' : 's'}`;
+  if (endsEvent) return `this change ends the sale and closes the door for ${buyers(orders)}, and sends no mail`;
   const rest = orders > notified ? `, and none to ${buyers(orders - notified)} without an e-mail address` : '';
   return `this change sends a mail about the new ${news} to ${buyers(notified)}${rest}`;
 }
