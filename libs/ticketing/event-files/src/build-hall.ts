@@ -21,7 +21,7 @@ const STAGE = /^(the)?(main)?(stage|screen|buhne|leinwand|scene|escenario|palco(
 const NO_PRICE_HINT =
   'if it is not for sale, write "blocked" in the column "flags", or name it under blocked in the event file; ' +
   'otherwise give it a price, which is 0 for a free seat';
-const FLAG_SETTINGS = {
+export const FLAG_SETTINGS = {
   wheelchair: 'wheelchair',
   companion: 'companion',
   'restricted-view': 'restrictedView',

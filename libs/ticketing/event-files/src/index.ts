@@ -19,4 +19,5 @@ export {
   readEventFiles,
 } from './read-event-file.ts';
 export { readStartFiles } from './read-start-files.ts';
+export { replacePlan } from './replace-plan.ts';
 export { SCHEMA_FILE, checkPlan, starterEvent } from './starter-event.ts';
