@@ -75,6 +75,21 @@ it('E1: previews an upload, and stores it only for an operator and without probl
   expect((await post('/preview', opened)).json()).toMatchObject({ dryRun: { outcome: 'unchanged' }, warnings: [] });
   expect([(await open('unknown')).statusCode, (await open('unknown', 'wrong')).statusCode]).toEqual([404, 401]);
 
+  // Two editors have opened the same revision.
+  const edited = (from: string, to: string) => ({
+    ...opened,
+    text: Buffer.from(opened.files[0].base64, 'base64').toString().replace(from, to),
+  });
+  const [moved, renamed] = [edited('2999-03-01', '2999-04-01'), edited('name: Gala', 'name: Ball')];
+  const responses = await Promise.all([post('', moved), post('', renamed)]);
+  expect(responses.map(({ statusCode }) => statusCode).sort((a, b) => a - b)).toEqual([200, 409]);
+  const [winner, loser] = responses[0].statusCode === 200 ? [moved, renamed] : [renamed, moved];
+  expect((await post('', winner)).json()).toMatchObject({ outcome: 'unchanged' });
+  for (const revision of [0, opened.revision])
+    expect((await post('', { ...loser, revision })).json().detail).toContain('somebody has changed the event');
+  const { stored } = (await post('/preview', loser)).json();
+  expect((await post('', { ...loser, revision: stored.revision })).json()).toMatchObject({ outcome: 'changed' });
+
   const many = Array.from({ length: 1000 }, () => ({}));
   for (const body of [{ files: many }, { files: [], other: many }])
     expect((await post('/preview', body)).statusCode).toBe(413);

@@ -6,10 +6,11 @@ import {
   MAX_EVENT_FILE_BYTES,
   type ParsedEvent,
   parseEvent,
+  replacePlan,
   starterEvent,
 } from '@seatlog/event-files';
 import { decodeText, InputError, quoted } from '@seatlog/runtime';
-import type { EventPreview, EventUpload } from '@seatlog/contracts';
+import type { EventPreview, EventUpload, UploadedFile } from '@seatlog/contracts';
 
 export interface ReadUpload extends Pick<EventPreview, 'eventFile' | 'problems' | 'warnings'> {
   /** null if there are problems. */
@@ -17,8 +18,8 @@ export interface ReadUpload extends Pick<EventPreview, 'eventFile' | 'problems' 
 }
 
 /** Reads only the uploaded files, never those of the console's machine. Throws an `InputError` if it has no text to show. */
-export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
-  const inputs = files.map(({ name, base64 }) => ({ name, bytes: Buffer.from(base64, 'base64') }));
+export function readUpload({ files, text, timeZone, formerPlan }: EventUpload): ReadUpload {
+  const inputs = files.map(toInput);
   const own = findEventFile(inputs);
   const planFile = own === null ? inputs.find(({ name }) => !/\.(png|jpe?g)$/i.test(name)) : undefined;
   let checked: ReturnType<typeof checkPlan> | undefined;
@@ -26,14 +27,20 @@ export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
   const shown =
     text ?? own?.text ?? starterEvent({ eventId: newEventId(planFile), localTimeZone: timeZone, plan: plan() });
   const name = own?.name ?? `${/^id: *"?([\w-]{1,48})"? *$/m.exec(shown)?.[1] ?? 'event'}.yaml`;
-  const eventFile = { name, text: shown, isProposed: own === null };
-  const unused = new Set(inputs.filter(({ name }) => name !== eventFile.name));
+  const unused = new Set(inputs.filter((file) => file.name !== name));
   // Browsers do not send folders.
   const open = (path: string): InputFile => {
     const file = inputs.find(({ name }) => name.normalize() === path.split('/').at(-1)?.normalize());
     if (file === undefined) throw new InputError('FILE_NOT_FOUND', `${quoted(path)} was not uploaded`, 'choose it too');
     unused.delete(file);
     return file;
+  };
+  const adapted = formerPlan && replacePlan({ name, bytes: Buffer.from(shown) }, toInput(formerPlan), open);
+  const eventFile: ReadUpload['eventFile'] = {
+    name,
+    text: adapted ?? shown,
+    isProposed: own === null,
+    ...(adapted && { isAdapted: true }),
   };
   try {
     const event = parseEvent({ name: eventFile.name, bytes: Buffer.from(eventFile.text) }, open);
@@ -51,6 +58,10 @@ export function readUpload({ files, text, timeZone }: EventUpload): ReadUpload {
     const problems = [...(early?.problems ?? []), ...error.problems];
     return { eventFile, event: null, problems, warnings: early?.warnings ?? [] };
   }
+}
+
+function toInput({ name, base64 }: UploadedFile): InputFile {
+  return { name, bytes: Buffer.from(base64, 'base64') };
 }
 
 function findEventFile(files: readonly InputFile[]): { name: string; text: string } | null {

@@ -6,7 +6,7 @@ import { createSeatingPlan, type EventDetails } from '@seatlog/seating-plans';
 import { type HallParts, packEvent } from '@seatlog/seating-plans/definitions';
 import { readUpload } from './read-upload.ts';
 
-export interface CheckedUpload extends Omit<EventPreview, 'dryRun'> {
+export interface CheckedUpload extends Omit<EventPreview, 'dryRun' | 'stored'> {
   /** null if there are problems. */
   readonly event: { readonly details: EventDetails; readonly hall: HallParts } | null;
 }

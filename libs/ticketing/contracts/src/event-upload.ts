@@ -14,6 +14,16 @@ export interface EventUpload {
   readonly text?: string | undefined;
   /** The organiser's own. A comment in the proposed event file offers it. */
   readonly timeZone?: string | undefined;
+  /** Of the stored event that the files are based on, or 0 for a new event. A change of any other revision is refused. */
+  readonly revision?: number | undefined;
+  /** The plan that the event file has named before. The file is adapted to the new one. */
+  readonly formerPlan?: UploadedFile | undefined;
+}
+
+export interface StoredEvent {
+  readonly revision: number;
+  /** One line per setting and category. */
+  readonly summary: readonly string[];
 }
 
 export interface UploadProblem {
@@ -31,6 +41,8 @@ export interface EventMove {
   readonly orders: number;
   /** Those of them that have an e-mail address. */
   readonly notified: number;
+  /** Set if the event is over after the change. That sends no mail. */
+  readonly endsEvent?: true;
 }
 
 /** Response of `POST /api/events`, which fails with `INVALID_EVENT` or `EVENT_REFUSED` and then changes nothing. */
@@ -41,8 +53,6 @@ export interface EventOutcome {
   /** Seats for sale. */
   readonly seats: number;
   /** One line per change, or the description of a new event. */
-  /** Set if the event is over after the change. That sends no mail. */
-  readonly endsEvent?: true;
   readonly changes: readonly string[];
   readonly refusals: readonly string[];
   readonly notes: readonly string[];
@@ -54,10 +64,18 @@ export interface EventOutcome {
 
 /** Response of `POST /api/events/preview`. */
 export interface EventPreview {
-  readonly eventFile: { readonly name: string; readonly text: string; readonly isProposed: boolean };
+  readonly eventFile: {
+    readonly name: string;
+    readonly text: string;
+    readonly isProposed: boolean;
+    /** Set if the text has been adapted, so that `formerPlan` is not needed any more. */
+    readonly isAdapted?: true;
+  };
   readonly problems: readonly UploadProblem[];
   readonly warnings: readonly UploadProblem[];
   /** Null if there are problems. */
   readonly dryRun: EventOutcome | null;
+  /** The event that the dry run is about. Null if the shop does not have it. */
+  readonly stored: StoredEvent | null;
   readonly plan: SeatingPlan | null;
 }

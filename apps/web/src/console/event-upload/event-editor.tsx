@@ -1,53 +1,54 @@
-import type { EventMove, EventOutcome, EventPreview, EventUpload, UploadedFile } from '@seatlog/contracts';
+import type { EventOutcome, EventPreview, UploadedFile } from '@seatlog/contracts';
 import { performanceWithZone } from '@seatlog/seating-plans';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { saveFile } from '../../page/download.ts';
 import { countOf } from '../../page/formats.ts';
-import { isRefusal, type Reply, sendRequest } from '../../page/http.ts';
+import { isRefusal } from '../../page/http.ts';
 import { HallPreview } from '../../seat-map/hall-preview.tsx';
-import { Dialog } from '../../theme/dialog.tsx';
-import { saveDraft } from './draft.ts';
+import { type Conflict, ConflictMessage } from './conflict.tsx';
+import type { Draft } from './draft.ts';
 import { Changes, Findings, isBlank } from './findings.tsx';
 import styles from './new-event.module.css';
-import { withFiles, withId } from './with-files.ts';
+import { NextSteps, Submit } from './submit.tsx';
+import { type Previewed, useEdit } from './use-edit.ts';
+import { withFiles, withId, withNewId } from './with-files.ts';
 
 const MAX_UPLOAD_MIB = 16;
-/** The preview follows the typing after this pause. */
-const TYPING_MS = 500;
 const HOW_TO_ADD =
   'Choose an event file with its plan and its logo, or only a pretix seating plan or a CSV list of seats.';
-const HOW_TO_CHANGE = 'Edit the event file, or download the seat list, correct it, and choose it again.';
+const HOW_TO_CHANGE =
+  'Edit the event file, or choose a corrected seat list. To change a price, add a line such as “prices: { Stalls: 25 }” with a category or a section.';
 
 interface EventEditorProps {
   /** Of the event that was opened for a change. */
   readonly eventId: string | undefined;
-  readonly initial: EventUpload;
+  readonly initial: Draft;
   readonly isDraft: boolean;
+  /** Opens the editor again, without a draft. */
   readonly onDiscard: () => void;
 }
 
 export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEditorProps) {
-  const [upload, setUpload] = useState(initial);
-  const [fileProblem, setFileProblem] = useState<string | null>(null);
-  const [applied, setApplied] = useState<{ upload: EventUpload; result: EventOutcome } | null>(null);
-  const previewed = usePreview(upload);
+  const { upload, setUpload, previewed, preview, result, setResult, hasDraft, conflict, forget } = useEdit(
+    eventId,
+    initial,
+    isDraft,
+  );
   const { reply, isCurrent } = previewed;
+  const [fileProblem, setFileProblem] = useState<string | null>(null);
   const action = useAction(upload);
   const editor = useRef<HTMLTextAreaElement>(null);
-  const [opened] = useState(isDraft ? null : initial);
-  const hasDraft = upload !== opened && upload !== applied?.upload;
-  useLayoutEffect(() => saveDraft(eventId, hasDraft ? upload : null), [eventId, hasDraft, upload]);
   if (reply === null) return <Loading />;
   if (!reply.ok && (reply.status === 401 || reply.status === 403)) return <Loading failure={reply} />;
 
-  const preview = reply.ok ? reply.value : null;
   const text = upload.text ?? preview?.eventFile.text ?? '';
   const fileName = preview?.eventFile.name ?? 'event.yaml';
-  const result = applied?.upload === upload ? applied.result : null;
+  const isChange = eventId !== undefined;
+  const isClosed = isChange && result !== null;
   const choose = async (chosen: readonly File[]) => {
-    if (chosen.length === 0) return;
+    if (chosen.length === 0 || isClosed) return;
     const isTooLarge = chosen.reduce((sum, { size }) => sum + size, 0) > MAX_UPLOAD_MIB * 2 ** 20;
     const files = isTooLarge ? null : await Promise.all(chosen.map(readFile)).catch(() => null);
     const problem = isTooLarge
@@ -55,22 +56,26 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
       : "The files can't be read.";
     setFileProblem(files === null ? problem : null);
     if (files === null) return;
-    // After a proposal has become an event, a plan begins the next event.
-    const isDone =
-      preview?.eventFile.isProposed === true &&
-      applied?.result.outcome === 'created' &&
-      text.includes(applied.result.eventId);
-    setUpload((current) => withFiles(current, files, { shownText: text, isDone }));
+    if (result !== null) forget();
+    setUpload((current) => withFiles(current, files, { shownText: text, isDone: result !== null, isChange }));
   };
   const apply = async () => {
-    const outcome = await action.post<EventOutcome>('/api/events', { ...upload, text });
-    if (outcome !== null) setApplied({ upload, result: outcome });
+    const revision = preview?.stored?.revision ?? 0;
+    const outcome = await action.post<EventOutcome>('/api/events', { ...upload, text, revision });
+    // The next preview shows what a refusal or a lost response has left.
+    if (outcome === null) previewed.retry();
+    else setResult(outcome);
+  };
+  const keepOwn = ({ accept }: Conflict) => {
+    accept();
+    // This also removes the refusal.
+    setUpload({ ...upload });
   };
 
   return (
     <Page
       title="Add or change an event"
-      heading={headingOf(preview, result)}
+      heading={conflict === null ? headingOf(preview, result) : 'The event has been changed meanwhile'}
       lead={`${eventId === undefined ? HOW_TO_ADD : HOW_TO_CHANGE} Nothing changes until you press the button.`}
       actions={
         hasDraft && (
@@ -97,6 +102,7 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
                 class="sr-only"
                 type="file"
                 multiple
+                disabled={isClosed}
                 onChange={({ currentTarget }) => {
                   void choose([...(currentTarget.files ?? [])]);
                   // Lets the same file be chosen again after a correction.
@@ -133,19 +139,33 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
             rows={24}
             wrap="off"
             spellcheck={false}
+            readOnly={result !== null}
             value={text}
             onInput={({ currentTarget }) => setUpload({ ...upload, text: currentTarget.value })}
           />
         </div>
         <div aria-busy={!isCurrent}>
-          <Submit
-            preview={preview}
-            result={result}
-            isReady={isCurrent && !action.isInFlight}
-            onApply={() => void apply()}
-            onChangeTwin={(from, to) => setUpload({ ...upload, text: withId(text, from, to) })}
-          />
-          <FailureMessage failure={reply.ok ? action.failure : reply} />
+          <div class={styles['row']} role="status">
+            {result === null ? (
+              <Submit
+                preview={preview}
+                isChange={isChange}
+                isReady={isCurrent && !action.isInFlight && conflict === null}
+                onApply={() => void apply()}
+                onChangeTwin={(from, to) => setUpload({ ...upload, text: withId(text, from, to) })}
+              />
+            ) : (
+              <NextSteps
+                result={result}
+                onReopen={result.eventId === eventId ? onDiscard : null}
+                onCopy={() => setUpload({ ...upload, text: withNewId(text, result.eventId) })}
+              />
+            )}
+          </div>
+          {conflict !== null && (
+            <ConflictMessage conflict={conflict} onDiscard={onDiscard} onAccept={() => keepOwn(conflict)} />
+          )}
+          {conflict === null && <FailureMessage failure={reply.ok ? action.failure : reply} />}
           <Outcome previewed={previewed} onShowLine={(line) => selectLine(editor.current, line)} />
         </div>
       </div>
@@ -178,118 +198,6 @@ function Outcome({ previewed: { reply, isCurrent, retry }, onShowLine }: Outcome
       </button>
     </div>
   );
-}
-
-interface SubmitProps {
-  readonly preview: EventPreview | null;
-  readonly result: EventOutcome | null;
-  readonly isReady: boolean;
-  readonly onApply: () => void;
-  readonly onChangeTwin: (eventId: string, twinId: string) => void;
-}
-
-function Submit({ preview, result, isReady, onApply, onChangeTwin }: SubmitProps) {
-  const { eventId = '', outcome, move, twinId } = preview?.dryRun ?? {};
-  const [isAsking, setAsking] = useState(false);
-  const canApply = isReady && (outcome === 'created' || outcome === 'changed');
-  return (
-    <div class={styles['row']} role="status">
-      {result === null && twinId !== undefined && (
-        <button type="button" class="button" disabled={!isReady} onClick={() => onChangeTwin(eventId, twinId)}>
-          Change {twinId} instead
-        </button>
-      )}
-      {result === null && twinId === undefined && (
-        <button
-          type="button"
-          class="button main"
-          disabled={!canApply}
-          onClick={move === undefined ? onApply : () => setAsking(true)}
-        >
-          {outcome === 'created' || outcome === undefined ? 'Put on sale' : 'Apply the changes'}
-        </button>
-      )}
-      {result !== null && (
-        <>
-          <a class="button main" href={`/shop?event=${result.eventId}`} target="_blank" rel="noreferrer">
-            Open it in the shop
-          </a>
-          <a href={`/sale?event=${result.eventId}`}>Watch its sale</a>
-          {result.outcome === 'created' && <a href={`/sale/new?event=${result.eventId}`}>Change it</a>}
-        </>
-      )}
-      {isAsking && move !== undefined && preview?.plan && (
-        <MoveDialog
-          performance={performanceWithZone(preview.plan)}
-          move={move}
-          onApply={onApply}
-          onClose={() => setAsking(false)}
-        />
-      )}
-    </div>
-  );
-}
-
-interface MoveDialogProps {
-  /** As it is after the move. */
-  readonly performance: string;
-  readonly move: EventMove;
-  readonly onApply: () => void;
-  readonly onClose: () => void;
-}
-
-function MoveDialog({ performance, move: { orders, notified, hasNewDate }, onApply, onClose }: MoveDialogProps) {
-  const confirm = () => {
-    onClose();
-    onApply();
-  };
-  return (
-    <Dialog title={`Move an event with ${countOf(orders, 'order')}?`} onClose={onClose}>
-      <p>
-        After the move: <b>{performance}</b>
-      </p>
-      <p>
-        This sends a mail to {countOf(notified, 'buyer')}, which cannot be undone.
-        {orders > notified && ` The shop cannot reach ${countOf(orders - notified, 'buyer')} without an address.`}
-        {hasNewDate && ' All buyers can then cancel for at least 14 days, or until the new start if that is sooner.'}
-      </p>
-      <div class="actions">
-        <button type="button" class="button main" onClick={confirm}>
-          Move and send
-        </button>
-        <button type="button" class="button" data-focus onClick={onClose}>
-          Change nothing
-        </button>
-      </div>
-    </Dialog>
-  );
-}
-
-interface Previewed {
-  readonly reply: Reply<EventPreview> | null;
-  readonly isCurrent: boolean;
-  readonly retry: () => void;
-}
-
-function usePreview(upload: EventUpload): Previewed {
-  const [attempt, setAttempt] = useState(0);
-  const [latest, setLatest] = useState<{ upload: EventUpload; attempt: number; reply: Reply<EventPreview> } | null>(
-    null,
-  );
-  useEffect(() => {
-    let isWanted = true;
-    const load = async () => {
-      const reply = await sendRequest<EventPreview>('/api/events/preview', { method: 'POST', body: upload });
-      if (isWanted) setLatest({ upload, attempt, reply });
-    };
-    const timer = setTimeout(() => void load(), upload.text === undefined ? 0 : TYPING_MS);
-    return () => {
-      isWanted = false;
-      clearTimeout(timer);
-    };
-  }, [upload, attempt]);
-  const isCurrent = latest?.upload === upload && latest.attempt === attempt;
-  return { reply: latest?.reply ?? null, isCurrent, retry: () => setAttempt(attempt + 1) };
 }
 
 function headingOf(preview: EventPreview | null, result: EventOutcome | null): string {

@@ -3,7 +3,7 @@ import { useLocation } from 'preact-iso/router';
 import { useEffect, useState } from 'preact/hooks';
 import { Loading } from '../page.tsx';
 import { type Reply, sendRequest } from '../../page/http.ts';
-import { readDraft, saveDraft } from './draft.ts';
+import { type Draft, readDraft, saveDraft } from './draft.ts';
 import { EventEditor } from './event-editor.tsx';
 
 const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
@@ -33,6 +33,6 @@ function OpenedEditor({
     if (needsFiles) void sendRequest<EventUpload>(`/api/events/${encodeURIComponent(eventId)}/files`).then(setStored);
   }, [needsFiles, eventId]);
   if (needsFiles && !stored?.ok) return <Loading failure={stored} />;
-  const initial = draft ?? (stored?.ok ? stored.value : { files: [], timeZone });
+  const initial: Draft = draft ?? (stored?.ok ? stored.value : { files: [], timeZone });
   return <EventEditor eventId={eventId} initial={initial} isDraft={draft !== null} onDiscard={onDiscard} />;
 }

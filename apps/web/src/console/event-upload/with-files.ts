@@ -3,8 +3,10 @@ import type { EventUpload, UploadedFile } from '@seatlog/contracts';
 
 export interface Editor {
   readonly shownText: string;
-  /** The text was proposed, and its event is in the shop. */
+  /** The text has been applied, so a plan begins the next event. */
   readonly isDone: boolean;
+  /** It was opened with the exported files of an event. */
+  readonly isChange?: boolean;
 }
 
 const PLAN_LINE = /^plan:.*$/m;
@@ -16,15 +18,18 @@ export function withFiles(upload: EventUpload, chosen: readonly UploadedFile[], 
   if (chosen.some(isEventFile)) return { timeZone, files: [...chosen, ...kept.filter((file) => !isEventFile(file))] };
   const files = [...chosen, ...kept];
   const plan = chosen.find((file) => !isLogo(file));
-  if (plan === undefined) return { ...upload, files };
   if (editor.isDone) return { timeZone, files: chosen };
+  if (plan === undefined) return { ...upload, files };
   if (upload.text === undefined && !kept.some(isEventFile))
     return { timeZone, files: [...chosen, ...kept.filter(isLogo)] };
   const text = upload.text ?? editor.shownText;
-  if (names(text, plan) || text.trimStart().startsWith('{')) return { ...upload, files };
-  const changed = withPlan(text, plan.name);
+  if (names(text, plan, 'drawing') || text.trimStart().startsWith('{')) return { ...upload, files };
+  const changed = names(text, plan, 'plan') ? text : withPlan(text, plan.name);
+  const replaced = editor.isChange ? upload.files.find((file) => names(text, file, 'plan')) : undefined;
+  // It stays until the text has been adapted, which a new plan with mistakes prevents.
+  const formerPlan = upload.formerPlan ?? replaced;
   const isUsed = (file: UploadedFile): boolean => isEventFile(file) || isLogo(file) || names(changed, file);
-  return { timeZone, text: changed, files: [...chosen, ...kept.filter(isUsed)] };
+  return { timeZone, formerPlan, text: changed, files: [...chosen, ...kept.filter(isUsed)] };
 }
 
 /** Makes the text describe another event. An id has no character that is special in a pattern. */
@@ -33,6 +38,14 @@ export function withId(text: string, from: string, to: string): string {
     new RegExp(`((?:^|[{,] *|^ *(?="))["']?id["']? *: *)["']?${from}(?![\\w-])["']?`, 'm'),
     `$1"${to}"`,
   );
+}
+
+/** The end is random, like that of a proposed id. */
+export function withNewId(text: string, eventId: string): string {
+  const end = crypto
+    .getRandomValues(new Uint8Array(3))
+    .reduce((hex, byte) => hex + byte.toString(16).padStart(2, '0'), '');
+  return withId(text, eventId, `${eventId.replace(/-[\da-f]{6}$/, '').slice(0, 40)}-${end}`);
 }
 
 /** Sections that the text describes itself become a comment, because they cannot be used together with a plan. */
@@ -44,8 +57,8 @@ function withPlan(text: string, name: string): string {
   return lines.replace(SECTIONS, (sections) => `${line}\n${sections.replaceAll(/^(?=.)/gm, '# ')}`);
 }
 
-function names(text: string, { name }: UploadedFile): boolean {
-  const paths = [...text.matchAll(/^(?:plan|drawing): *(.*?)(?: #.*)?$/gm)].map(([, path = '']) =>
+function names(text: string, { name }: UploadedFile, setting = 'plan|drawing'): boolean {
+  const paths = [...text.matchAll(new RegExp(`^(?:${setting}): *(.*?)(?: #.*)?$`, 'gm'))].map(([, path = '']) =>
     path.trim().replace(/^(["'])(.*)\1$/, '$2'),
   );
   return paths.some((path) => path.split(/[/\\]/).at(-1)?.normalize() === name.normalize());

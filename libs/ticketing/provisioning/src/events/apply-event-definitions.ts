@@ -21,6 +21,7 @@ import { type EventWriter, publishUnfinished, writeEvent } from './write-event.t
 import { inYieldingTransaction } from './yielding-transaction.ts';
 
 const REFUSED_LATE = 'the shop has changed since the files were checked, so this refusal does not stop the other files';
+const CHANGED_MEANWHILE = 'somebody has changed the event since these files were based on it';
 const PARTLY_WRITTEN = 'some seats are already changed; correct the file, and apply it again';
 
 export interface ApplyProgress {
@@ -36,6 +37,8 @@ export interface DefinitionOptions {
   readonly dryRun?: boolean | undefined;
   /** Leaves an event as it is if it exists. */
   readonly onlyNew?: boolean | undefined;
+  /** Refuses to change a stored event that has another revision. */
+  readonly revision?: number | undefined;
   readonly onProgress?: ((progress: ApplyProgress) => void) | undefined;
   /** Decides what a file changes. By default, the event becomes what the file describes. */
   readonly plan?: (database: BookingDatabase, file: PackedEvent) => Promise<EventPlan>;
@@ -82,12 +85,15 @@ async function refuseChange(database: BookingDatabase, { onlyNew }: DefinitionOp
   if (onlyNew !== true) await refuseDuringReplay(database);
 }
 
-function planOf(
+async function planOf(
   database: BookingDatabase,
   file: PackedEvent,
-  { plan, onlyNew }: DefinitionOptions,
+  { plan, onlyNew, revision }: DefinitionOptions,
 ): Promise<EventPlan> {
-  return plan?.(database, file) ?? planEvent(database, file, onlyNew === true);
+  const planned = await (plan?.(database, file) ?? planEvent(database, file, onlyNew === true));
+  if (revision === undefined || !planned.edit?.before || planned.revision === revision) return planned;
+  const outcome: EventOutcome = { ...planned.outcome, outcome: 'refused', refusals: [CHANGED_MEANWHILE] };
+  return { revision: planned.revision, outcome };
 }
 
 async function check(database: BookingDatabase, file: PackedEvent, options: DefinitionOptions): Promise<Step> {
