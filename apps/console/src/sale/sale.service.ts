@@ -17,6 +17,7 @@ import {
 import { abortable, errorMessage, peerTimeout } from '@seatlog/runtime';
 import { SeatLock, type SeatState } from '@seatlog/seat-lock';
 import type { ChannelTotals, Sale, SaleMoney, SaleSource, SaleStatistics, SeatComparison } from '@seatlog/contracts';
+import { isOverAt } from '@seatlog/seating-plans/definitions';
 import { HealthRegistry } from '@seatlog/service';
 import { CONFIGURATION } from '@seatlog/service/nest';
 import type { Configuration } from '../configuration.ts';
@@ -31,6 +32,8 @@ import { pauseAfter, SharedReadings, SLOW_MS } from './shared-readings.ts';
 
 const TIMEOUT_MS = 3000;
 const MAX_PARKED_KEYS = 10;
+/** The list is sent every second. The page of the orders leads to the older ones. */
+const MAX_PAST_EVENTS = 100;
 /** The seats of the events that were viewed last stay in memory. */
 const MAX_CACHED_EVENTS = 3;
 /** Limits the load: a hall of 100,000 seats is compared every 20 s. */
@@ -38,6 +41,8 @@ const COMPARED_SEATS_PER_MS = 5;
 /** Smaller halls are compared for every request. */
 const MIN_SEATS_TO_REUSE = 10_000;
 const SEATS_PER_LOCK_READ = 5000;
+/** An event that is over leaves the seat map and Redis, which is no difference. */
+const ONLY_CURRENT: ReadonlySet<SaleSource> = new Set(['log', 'lock']);
 const LOCKS = { SOLD: { state: 'SOLD' }, HELD: { state: 'HELD' }, FREE: { state: 'FREE' } } as const;
 
 /** The part of a sale whose cost grows with its orders. */
@@ -97,7 +102,7 @@ export class SaleService {
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'FEATURED_EVENTS'>,
   ) {}
 
-  /** An empty id selects the first featured event, or else the earliest one. */
+  /** An empty id selects the first featured event, or else the earliest one, or else the one that was over last. */
   async read(requestedId: string): Promise<Sale> {
     const { events, event, seats, isOver } =
       this.#catalogues.get(requestedId) ?? (await this.#loadCatalogue(requestedId));
@@ -128,6 +133,7 @@ export class SaleService {
         name: other.name,
         startsAt: other.startsAt.toISOString(),
         timeZone: other.timeZone,
+        ...(isOverAt(other, Date.now()) && { isOver: true }),
       })),
       ...comparison,
       statistics: stored === null || statistics === null ? null : { ...statistics, outbox: stored.outbox },
@@ -144,7 +150,9 @@ export class SaleService {
       parkedCount: stored?.parkedCount ?? 0,
       building: this.seatMap.building,
       rebuilt: this.seatMap.rebuilt,
-      unavailable: Object.fromEntries(this.#unavailable),
+      unavailable: Object.fromEntries(
+        [...this.#unavailable].filter(([source]) => !isOver || !ONLY_CURRENT.has(source)),
+      ),
       ...(slow !== undefined && { slow }),
     };
   }
@@ -169,14 +177,13 @@ export class SaleService {
   ): Promise<HallReading> {
     const { eventId } = event;
     // The lock comes first, because it has no times. If a seat changes meanwhile, a later copy shows that it is in flight.
-    // An event that is over leaves Redis, which is no difference.
     const lock = isOver ? null : await this.#from('lock', () => this.#readLock(seats));
     const at = Date.now();
     const figures = hasDatabase ? await this.#fromDatabase(() => this.#readFigures(event)) : null;
     const tookMs = Date.now() - at;
     const isSlow = !this.#unavailable.has('database') && (figures === null || tookMs >= SLOW_MS);
     const rows = figures?.rows ?? null;
-    const log = await this.#from('log', async () => this.seatMap.seatsOf(eventId));
+    const log = isOver ? null : await this.#from('log', async () => this.seatMap.seatsOf(eventId));
     const database = rows === null ? null : new Map(rows.seats.map((seat) => [seat.seatId, seat]));
     return {
       comparison: compareSeats(seats, { log, database, lock }),
@@ -211,30 +218,32 @@ export class SaleService {
   }
 
   async #loadCatalogue(requestedId: string): Promise<Catalogue> {
-    const current = await this.#currentEvents();
+    const listed = await this.#listedEvents();
     const event =
-      current.find(({ eventId }) => requestedId === '' || eventId === requestedId) ??
+      listed.find(({ eventId }) => requestedId === '' || eventId === requestedId) ??
       (await this.catalogue.readEvent(requestedId));
     if (event === null)
       throw new NotFoundException(requestedId === '' ? 'No event is on sale.' : `There is no event ${requestedId}.`);
-    const events = current.includes(event) ? current : [event, ...current];
+    const events = listed.includes(event) ? listed : [...listed, event];
     const known = this.#catalogues.get(requestedId);
     const isCurrent = known?.event.eventId === event.eventId && known.event.revision === event.revision;
     const seats = isCurrent ? known.seats : await this.#readSeatsForSale(event.eventId);
-    const catalogue = { events, event, seats, isOver: !current.includes(event) };
+    const catalogue = { events, event, seats, isOver: isOverAt(event, Date.now()) };
     this.#catalogues.delete(requestedId);
     this.#catalogues.set(requestedId, catalogue);
     for (const id of [...this.#catalogues.keys()].slice(0, -MAX_CACHED_EVENTS)) this.#catalogues.delete(id);
     return catalogue;
   }
 
-  async #currentEvents(): Promise<readonly CatalogueEvent[]> {
+  async #listedEvents(): Promise<readonly CatalogueEvent[]> {
     const digest = await this.catalogue.readCatalogueDigest();
     if (this.#current?.digest !== digest) {
-      this.#current = {
-        digest,
-        events: featuredFirst(await this.catalogue.readEvents(), this.configuration.FEATURED_EVENTS),
-      };
+      const all = await this.catalogue.readEvents({ includeOver: true });
+      const { current = [], over = [] } = Object.groupBy(all, (event) =>
+        isOverAt(event, Date.now()) ? 'over' : 'current',
+      );
+      const past = over.slice(-MAX_PAST_EVENTS).toReversed();
+      this.#current = { digest, events: [...featuredFirst(current, this.configuration.FEATURED_EVENTS), ...past] };
     }
     return this.#current.events;
   }

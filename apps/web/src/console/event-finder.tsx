@@ -51,13 +51,16 @@ export function EventFinder({ events, onChoose }: Props) {
 /** The options of a `select`. Performances that share a name also have their dates. */
 export function EventOptions({ events }: Pick<Props, 'events'>) {
   const byName = Map.groupBy(events, ({ name }) => name);
+  const toOption = (event: EventChoice) => (
+    <option key={event.eventId} value={event.eventId}>
+      {byName.get(event.name)?.length === 1 ? event.name : labelOf(event)}
+    </option>
+  );
+  const { current = [], over } = Object.groupBy(events, ({ isOver }) => (isOver ? 'over' : 'current'));
   return (
     <>
-      {events.map((event) => (
-        <option key={event.eventId} value={event.eventId}>
-          {byName.get(event.name)?.length === 1 ? event.name : labelOf(event)}
-        </option>
-      ))}
+      {current.map(toOption)}
+      {over !== undefined && <optgroup label="Over">{over.map(toOption)}</optgroup>}
     </>
   );
 }

@@ -239,4 +239,5 @@ export interface EventChoice {
   readonly name: string;
   readonly startsAt?: string;
   readonly timeZone?: string;
+  readonly isOver?: true;
 }

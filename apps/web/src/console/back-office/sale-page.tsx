@@ -15,7 +15,7 @@ import { CancelEventDialog, CancellationProgress } from './cancel-event.tsx';
 import { ExportDialog } from './exports.tsx';
 import { Money } from './money.tsx';
 import { SaleFigures } from './sale-figures.tsx';
-import { headingOf, leadOf } from './sale-texts.ts';
+import { headingOf, isOver, leadOf } from './sale-texts.ts';
 import { ThreeCounts } from './three-counts.tsx';
 
 const addEvent = (
@@ -58,6 +58,7 @@ export function SalePage() {
 
   const { event, events, rebuilt, money, cancellation } = sale;
   const isDateInOption = events.filter(({ name }) => name === event.name).length > 1;
+  const isSelling = cancellation === null && !isOver(sale);
   const where = (
     <>
       {choice}
@@ -71,7 +72,7 @@ export function SalePage() {
   );
   const actions = (
     <>
-      {cancellation === null && (
+      {isSelling && (
         <a class="button small" href={`/sale/box-office?event=${event.eventId}`}>
           Issue tickets
         </a>
@@ -108,8 +109,8 @@ export function SalePage() {
     >
       <FailureMessage failure={rebuild.failure} />
       {cancellation !== null && <CancellationProgress cancellation={cancellation} currency={event.currency} />}
-      {cancellation === null && <ThreeCounts sale={sale} />}
-      {cancellation === null && <AdmissionSection key={event.eventId} eventId={event.eventId} />}
+      {isSelling && <ThreeCounts sale={sale} />}
+      {isSelling && <AdmissionSection key={event.eventId} eventId={event.eventId} />}
       {money !== null && <Money sale={sale} money={money} />}
       <SaleFigures sale={sale} />
       <Attention sale={sale} />

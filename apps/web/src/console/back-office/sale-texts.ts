@@ -15,6 +15,9 @@ export const SOURCE_NAMES = {
 
 export const unavailableSources = ({ unavailable }: Sale) => Object.keys(unavailable) as readonly SaleSource[];
 
+export const isOver = ({ event, events }: Sale): boolean =>
+  events.some((other) => other.eventId === event.eventId && other.isOver);
+
 export const isTooSlow = ({ statistics, slow }: Sale): boolean => statistics === null && slow !== undefined;
 
 export const unavailableSince = (sale: Sale, source: SaleSource): string =>
@@ -40,7 +43,8 @@ export function headingOf({ sold, stuck, inFlight, differences, latest, event, c
 export function leadOf(sale: Sale): string {
   const [source] = unavailableSources(sale);
   const [item] = sale.attention;
-  if (sale.building !== null) return 'The seat map is reading the topics from offset 0. The sale continues.';
+  if (sale.building !== null && !isOver(sale))
+    return 'The seat map is reading the topics from offset 0. The sale continues.';
   if (source === 'log')
     return `${SOURCE_NAMES.log} does not respond, or does not have this event yet. Its figures will appear when it does.`;
   if (source !== undefined)
@@ -57,6 +61,7 @@ export function leadOf(sale: Sale): string {
     return 'The sale has stopped, and every order is refunded once. This continues without this page.';
   if (sale.slow !== undefined)
     return `These figures are from ${formatTime(sale.slow.at)}. Their queries took ${formatDuration(sale.slow.tookMs)}, so they are renewed less often.`;
+  if (isOver(sale)) return 'The event is over. Its totals are below, and you can export its orders.';
   return 'Every sale is written to the log first. A worker then inserts its row, and marks the seat as sold in the lock.';
 }
 

@@ -88,7 +88,7 @@ export function ThreeCounts({ sale }: { readonly sale: Sale }) {
 function noteOf(sale: Sale, copy: SeatCopy): string {
   const { building, stuck, inFlight } = sale;
   if (copy in sale.unavailable || (copy === 'database' && isTooSlow(sale))) return unavailableSince(sale, copy);
-  if (copy === 'lock') return sale.sold.lock === null ? 'not kept after the event' : 'in Redis, once the row exists';
+  if (copy === 'lock') return 'in Redis, once the row exists';
   if (copy === 'database')
     return stuck + inFlight === 0
       ? 'rows in PostgreSQL'

@@ -33,7 +33,17 @@ function Orders({ events }: { readonly events: readonly OrderEvent[] }) {
   };
   // The form stays while the orders load, so that the choice of the event keeps the focus.
   return (
-    <Page title="Orders" heading={found === null ? 'Orders' : headingOf(found, search, eventId !== '')}>
+    <Page
+      title="Orders"
+      actions={
+        eventId !== '' && (
+          <a class="button small" href={`/sale?event=${eventId}`}>
+            Totals and export
+          </a>
+        )
+      }
+      heading={found === null ? 'Orders' : headingOf(found, search, eventId !== '')}
+    >
       <EventFinder events={events} onChoose={(chosen) => show(search, chosen)} />
       <form class={`${styles['form']} ${styles['filter']}`} onSubmit={submit}>
         <label>
