@@ -47,7 +47,7 @@ export class BoxOfficeController {
     const listed = parts[part]?.seats ?? [];
     const locks = await this.seatLock.readSeats(listed.map(({ seatId }) => seatId));
     const seats = listed.map((seat, index): OfferedSeat => {
-      const { seatId, rowLabel: row, seatLabel: label, blocked } = seat;
+      const { seatId, rowLabel: row, seatLabel: label, blocked, flags } = seat;
       const state = STATES[locks[index]?.state ?? 'FREE'];
       return {
         seatId,
@@ -55,6 +55,7 @@ export class BoxOfficeController {
         row,
         label,
         price: listPriceOf(seat),
+        ...(flags.length > 0 && { flags }),
         state: blocked && state === 'free' ? 'blocked' : state,
       };
     });

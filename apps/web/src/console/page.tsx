@@ -78,7 +78,13 @@ function CommandToRun({ sentence, command }: { readonly sentence: ComponentChild
   );
 }
 
-export function FailureMessage({ failure }: { readonly failure: Failure | null }) {
+interface FailureProps {
+  readonly failure: Failure | null;
+  /** False on a page for staff who have no use for the code of a problem. */
+  readonly showsCode?: boolean;
+}
+
+export function FailureMessage({ failure, showsCode = true }: FailureProps) {
   if (failure === null) return null;
   const { problem } = failure;
   if (problem?.code === 'SECRET_REQUIRED') return <SecretForm label="Operator secret" variable="OPERATOR_SECRET" />;
@@ -87,7 +93,7 @@ export function FailureMessage({ failure }: { readonly failure: Failure | null }
   return (
     <p class="message alarm" role="alert">
       {describeProblem(problem)}
-      {problem !== null && !PLAIN_CODES.has(problem.code) && <code>{problem.code}</code>}
+      {showsCode && problem !== null && !PLAIN_CODES.has(problem.code) && <code>{problem.code}</code>}
     </p>
   );
 }

@@ -39,6 +39,8 @@ export interface OfferedSeat {
   readonly label: string;
   /** Null for a blocked seat without a price, which only a guest can get. */
   readonly price: number | null;
+  /** Missing if it has none. */
+  readonly flags?: readonly ('wheelchair' | 'companion' | 'restricted-view')[];
   /** `blocked` is free, but not on sale. */
   readonly state: 'free' | 'blocked' | 'held' | 'sold';
 }

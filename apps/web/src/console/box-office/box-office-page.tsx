@@ -9,7 +9,7 @@ import { FailureMessage, Loading, Page } from '../page.tsx';
 import styles from './box-office.module.css';
 import { explained } from './failure-texts.ts';
 import { IssuedOrder } from './issued-order.tsx';
-import { SeatButtons } from './seat-buttons.tsx';
+import { describeOffered, SeatButtons } from './seat-buttons.tsx';
 
 const POLL_MS = 2000;
 const KINDS: Readonly<Record<IssueKind, string>> = { 'box-office': 'Sold at the box office', guest: 'Guest, free' };
@@ -50,7 +50,7 @@ export default function BoxOfficePage() {
       heading={`Issue tickets for ${offer.performance}`}
       lead="This also works for blocked seats, and before and after the online sale. No card is charged."
     >
-      <FailureMessage failure={failure} />
+      <FailureMessage failure={failure} showsCode={false} />
       {issued !== null ? (
         <IssuedOrder link={issued} onDone={() => setIssued(null)} />
       ) : (
@@ -120,7 +120,7 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
       <ul aria-label="Chosen seats">
         {chosen.map((seat) => (
           <li key={seat.seatId}>
-            <span>{seat.place}</span>
+            <span>{describeOffered(seat)}</span>
             {money(priceOf(seat))}
             <button
               type="button"
@@ -148,7 +148,7 @@ function IssueForm({ url, offer: { currency, maxSeats }, chosen, onRemove, onIss
         Email, to send the tickets (optional)
         <input class="field" name="email" inputMode="email" autocomplete="off" />
       </label>
-      <FailureMessage failure={failure} />
+      <FailureMessage failure={failure} showsCode={false} />
       <button type="submit" class="button main large" disabled={!isReady} aria-disabled={isSending}>
         {kind === 'guest'
           ? `Issue ${countOf(chosen.length, 'guest ticket')}`

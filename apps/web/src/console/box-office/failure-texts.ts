@@ -19,6 +19,8 @@ export function explained(failure: Failure, chosen: readonly OfferedSeat[]): Fai
     }
     case 'TOTAL_CHANGED':
       return say('A price has changed, so nothing was issued.', 'Remove the seats, and choose them again.');
+    case 'SALE_ENDED':
+      return say('The event is over or cancelled.', 'Nothing was issued.');
     case 'IDEMPOTENCY_MISMATCH':
       return say(
         'Your previous attempt may have issued its tickets.',

@@ -1,8 +1,20 @@
 import type { OfferedSeat } from '@seatlog/contracts';
+import { type SeatFlag, seatFlags } from '@seatlog/seating-plans';
 import { formatNumber } from '../../page/formats.ts';
+import { flagSigns } from '../../seat-map/seat-shapes.ts';
 import styles from './box-office.module.css';
 
 const STATES = { free: 'on sale', blocked: 'blocked', held: 'held by a buyer', sold: 'sold' } as const;
+const FLAGS: Readonly<Record<SeatFlag, string>> = {
+  wheelchair: 'wheelchair place',
+  companion: 'companion seat',
+  'restricted-view': 'restricted view',
+};
+
+/** Such as `Stalls, row A, seat 2 (wheelchair place)`. */
+export function describeOffered({ place, flags }: OfferedSeat): string {
+  return flags === undefined ? place : `${place} (${flags.map((flag) => FLAGS[flag]).join(', ')})`;
+}
 
 interface SeatButtonsProps {
   readonly seats: readonly OfferedSeat[];
@@ -24,6 +36,13 @@ export function SeatButtons({ seats, chosen, onToggle }: SeatButtonsProps) {
             <i data-state={state} /> {name}
           </span>
         ))}
+        {seatFlags
+          .filter((flag) => seats.some(({ flags }) => flags?.includes(flag)))
+          .map((flag) => (
+            <span key={flag}>
+              <FlagSign flag={flag} /> {FLAGS[flag]}
+            </span>
+          ))}
       </p>
       <div class={styles['seats']}>
         {Array.from(rows, ([row, ofRow]) => (
@@ -35,12 +54,15 @@ export function SeatButtons({ seats, chosen, onToggle }: SeatButtonsProps) {
                   key={seat.seatId}
                   type="button"
                   data-state={seat.state}
-                  aria-label={`${seat.place}, ${STATES[seat.state]}`}
+                  aria-label={`${describeOffered(seat)}, ${STATES[seat.state]}`}
                   aria-pressed={isChosen(seat)}
                   disabled={(seat.state === 'held' || seat.state === 'sold') && !isChosen(seat)}
                   onClick={() => onToggle(seat)}
                 >
                   {seat.label}
+                  {seat.flags?.map((flag) => (
+                    <FlagSign key={flag} flag={flag} />
+                  ))}
                 </button>
               ))}
             </div>
@@ -48,6 +70,15 @@ export function SeatButtons({ seats, chosen, onToggle }: SeatButtonsProps) {
         ))}
       </div>
     </>
+  );
+}
+
+function FlagSign({ flag }: { readonly flag: SeatFlag }) {
+  const { path, line } = flagSigns[flag];
+  return (
+    <svg class={styles['sign']} viewBox="-7 -7 14 14" aria-hidden="true">
+      <path d={path} stroke-width={line} />
+    </svg>
   );
 }
 

@@ -1,6 +1,6 @@
 import type { OperatorOrder } from '@seatlog/contracts';
 import { expect, it } from 'vitest';
-import { countSeats, totalOf } from './order-texts.ts';
+import { buyerOf, countSeats, totalOf } from './order-texts.ts';
 
 it('P14: an order has the seats and the total that remain after a return', () => {
   const describe = (status: string, ...states: string[]) => {
@@ -10,4 +10,9 @@ it('P14: an order has the seats and the total that remain after a return', () =>
   };
   expect(describe('CONFIRMED', 'valid', 'admitted', 'cancelled')).toEqual(['2 (1 returned)', '€160']);
   expect(describe('CANCELLED', 'cancelled', 'cancelled')).toEqual(['2', '€160']);
+});
+
+it('calls an issued order without a name by its kind, and not by its user id', () => {
+  const order = { name: null, userId: 'box-office', issuedAs: 'box-office' } as OperatorOrder;
+  expect([buyerOf(order), buyerOf({ ...order, name: 'Ann' })]).toEqual(['A buyer at the box office', 'Ann']);
 });

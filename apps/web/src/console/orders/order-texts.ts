@@ -6,6 +6,7 @@ type Tickets = OperatorOrder['tickets'];
 
 const STATUSES = { PENDING: 'Pending', CONFIRMED: 'Confirmed', REJECTED: 'Rejected', CANCELLED: 'Cancelled' } as const;
 const CHANNELS = { online: 'Online', guest: 'Guest', 'box-office': 'Box office' } as const;
+const UNNAMED = { guest: 'A guest', 'box-office': 'A buyer at the box office' } as const;
 const MAIL_STATUSES = {
   DUE: 'waiting to be sent',
   SENT: 'accepted by the mail server',
@@ -14,7 +15,8 @@ const MAIL_STATUSES = {
   FAILED: 'refused by the mail server',
 } as const;
 
-export const buyerOf = ({ name, userId }: OperatorOrder): string => name ?? userId;
+export const buyerOf = ({ name, userId, issuedAs }: OperatorOrder): string =>
+  name ?? (issuedAs ? UNNAMED[issuedAs] : userId);
 export const statusOf = ({ status }: OperatorOrder): string => STATUSES[status];
 
 export const channelOf = ({ issuedAs }: OperatorOrder): string => CHANNELS[issuedAs ?? 'online'];
