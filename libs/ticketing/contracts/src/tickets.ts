@@ -278,4 +278,6 @@ export interface MailMessage {
 export interface MailboxEntry extends Pick<MailMessage, 'to' | 'subject'> {
   readonly mailId: number;
   readonly createdAt: string;
+  /** Of the venue. Null while the database does not have the order. */
+  readonly timeZone: string | null;
 }

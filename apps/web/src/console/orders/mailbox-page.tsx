@@ -35,12 +35,12 @@ export default function MailboxPage() {
       <FailedMails />
       <div class={styles['mailbox']}>
         <ul aria-label="Mails">
-          {mails.map(({ mailId, to, subject, createdAt }) => (
+          {mails.map(({ mailId, to, subject, createdAt, timeZone }) => (
             <li key={mailId}>
               <button type="button" aria-current={mailId === openId} onClick={() => choose(mailId)}>
                 <b>{subject}</b>
                 <span>
-                  {to.address}, {formatDateTime(createdAt)}
+                  {to.address}, {formatDateTime(createdAt, timeZone ?? undefined)}
                 </span>
               </button>
             </li>

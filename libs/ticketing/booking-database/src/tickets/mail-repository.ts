@@ -275,7 +275,8 @@ export class MailRepository {
 
   async readMailbox(): Promise<MailboxEntry[]> {
     const { rows } = await sql<MailboxEntry>`
-      SELECT id AS "mailId", message->'to' AS to, message->>'subject' AS subject, to_json(created_at) AS "createdAt"
+      SELECT id AS "mailId", message->'to' AS to, message->>'subject' AS subject, to_json(created_at) AS "createdAt",
+        (SELECT time_zone FROM orders JOIN events ON events.id = orders.event_id WHERE orders.id = mails.order_id) AS "timeZone"
       FROM mails WHERE message IS NOT NULL ORDER BY id DESC`.execute(this.#database);
     return rows;
   }
