@@ -186,7 +186,7 @@ describe('the console', { tags: 'chromium' }, () => {
     await door.getByRole('button', { name: /^Admit / }).click();
     await door.getByRole('button', { name: /^Undo the admission of/ }).waitFor();
     await click(other, 'Undo it');
-    await other.getByRole('dialog', { name: 'Nothing was undone' }).waitFor();
+    await other.getByRole('dialog', { name: 'The admission is already undone' }).waitFor();
     await office.getByText(/undone on .* CES?T at <b>North<\/b>/).waitFor();
     expect(await office.getByRole('list', { name: 'Timeline' }).locator('time').first().innerText()).toMatch(/CES?T$/);
     expect(await office.title()).toMatch(/^Order \w+ for Spring Gala \(.*19:30 \S+\)/);

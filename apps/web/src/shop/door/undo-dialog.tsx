@@ -40,10 +40,10 @@ export function UndoDialog({
   };
   if (isOutdated) {
     return (
-      <Dialog key="outdated" title="Nothing was undone" onClose={onUndone}>
+      <Dialog key="outdated" title="The admission is already undone" onClose={onUndone}>
         <p>
-          This admission of {place} had already been undone. The ticket may have been admitted again since. Search for
-          the guest to see its state.
+          An earlier attempt or another door has undone this admission of {place}. The ticket may have been admitted
+          again since. Search for the guest to see its state.
         </p>
         <div class="actions">
           <button type="button" class="button" data-focus onClick={onUndone}>
