@@ -62,8 +62,8 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
   const apply = async () => {
     const revision = preview?.stored?.revision ?? 0;
     const outcome = await action.post<EventOutcome>('/api/events', { ...upload, text, revision });
-    // The next preview shows what a refusal or a lost response has left.
-    if (outcome === null) previewed.retry();
+    // The next preview shows what a refusal, a lost response or a cancellation of the event has left.
+    if (outcome === null || outcome.outcome === 'unchanged') previewed.retry();
     else setResult(outcome);
   };
   const keepOwn = ({ accept }: Conflict) => {
