@@ -15,3 +15,9 @@ it.each([
   const failure = explained({ ok: false, status: 409, problem, retryAfterMs: 0 } as never, chosen as never);
   expect(failure.problem).toMatchObject({ detail, hint: 'Nothing was issued.' });
 });
+
+it('says in plain words that the event is over', () => {
+  const problem = { code: 'SALE_ENDED', detail: 'The sale ended at 2020-05-16T13:30:00.000Z', hint: '' };
+  const failure = explained({ ok: false, status: 409, problem, retryAfterMs: 0 }, []);
+  expect(failure.problem).toMatchObject({ detail: 'The event is over or cancelled.', hint: 'Nothing was issued.' });
+});
