@@ -379,6 +379,7 @@ services:
       <<: [*tools, *payments, *sale, *of-all]
       STAGE_URL: http://stage:8080
       SEATLOG_LAB_DIR: ${SEATLOG_LAB_DIR:-.data/lab}
+      EVENTS_FOLDER: events
     volumes: ['.:/checkout', 'secrets:/var/lib/seatlog/secrets:ro', 'stage-data:/var/lib/seatlog/stage:ro', *passwords]
     networks: [default, stores]
 

@@ -23,7 +23,7 @@ export const configurationSchema = z.object({
     ),
   EVENTS_FOLDER: field.path
     .optional()
-    .describe('Folder of event files. New files and edits are applied at each start.'),
+    .describe('Folder of event files. Each start applies them, and `doctor` compares them with their events.'),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),
