@@ -95,7 +95,7 @@ function answerOf(runs: readonly Run[], questions: readonly QuestionResult[]): s
     const hasNumbers = new Set(varied).size < varied.length;
     const choices = mixed.map(({ number, values }) => `with ${values}${hasNumbers ? ` in question ${number}` : ''}`);
     const last = choices.pop();
-    return `The limits were met ${choices.length > 0 ? `${choices.join(', ')}, and ` : ''}${last}. Some other values did not meet them.`;
+    return `The limits were met ${choices.length > 0 ? `${choices.join(', ')}, and ` : ''}${last}. Some other values did not pass.`;
   }
   const sentences = Object.entries(OUTCOMES).flatMap(([outcome, beginning]) => {
     const numbers = byOutcome.get(outcome as LoadOutcome)?.map(({ number }) => number) ?? [];
