@@ -40,10 +40,20 @@ export function planCommand(
   const target = isName || study.service || (own.target ?? ofFile.target) !== undefined ? [] : defaultTarget(context);
   const curves = new Map<string, Curve>();
   const readArrivals = (file: string, speed: number): Curve =>
-    curves.getOrInsertComputed(`${speed} ${file}`, () =>
-      parseArrivalsCsv(readTextFile(file, { maxBytes: MAX_ARRIVALS_BYTES }), shownPath(file), speed, context.note),
-    );
+    curves.getOrInsertComputed(`${speed} ${file}`, () => {
+      const text = readTextFile(file, { maxBytes: MAX_ARRIVALS_BYTES });
+      const curve = parseArrivalsCsv(text, shownPath(file), speed, context.note);
+      context.note(`${shownPath(file)}: ${curveText(curve)}`);
+      return curve;
+    });
   return planStudy(study, { overrides: [...target, ...typed], command, readArrivals });
+}
+
+function curveText(curve: Curve): string {
+  const buyers = Math.round(curve.reduce((total, [seconds, rate]) => total + seconds * rate, 0));
+  const duration = formatDuration(curve.reduce((total, [seconds]) => total + seconds, 0));
+  const peak = curve.reduce((max, [, rate]) => Math.max(max, rate), 0);
+  return `${plural(buyers, 'buyer')} in ${duration}, at most ${Number(peak.toPrecision(3))} per second`;
 }
 
 const isFile = (path: string): boolean => statSync(callerPath(path), { throwIfNoEntry: false })?.isFile() === true;
