@@ -56,6 +56,11 @@ describe('a load window', () => {
     expect(counts.dropped).toBe(1000 - counts.acked);
   });
 
+  it('holds with a long latency in a short window, but not if that latency keeps growing', async () => {
+    expect(await run({ seconds: 1 }, (atMs) => 200 - (atMs % 100))).toMatchObject({ held: true });
+    expect(await run({ seconds: 1 }, (atMs) => 200 + atMs / 10)).toMatchObject({ held: false });
+  });
+
   it('measures no latency at the maximum rate, and ends at the limit of operations', async () => {
     const { counts, seconds, latency } = await run({ rate: 'max', maxOperations: 400 }, () => 10, 2);
     expect([counts.acked, seconds, latency.figures().count]).toEqual([400, 2, 0]);

@@ -42,6 +42,11 @@ describe('the headline', () => {
     );
   });
 
+  it('names the cells that have no latency', () => {
+    const run = syntheticRun({ acks: ['1', 'all'] }, ({ acks }) => (acks === '1' ? {} : { status: 'saturated' }));
+    expect(headlineOf(run)).toContain('p50 latency: 2 ms. This leaves out acks=all,');
+  });
+
   it('is marked as failed after a missed threshold', () => {
     const run = syntheticRun(matrix);
     expect(headlineOf({ ...run, plan: { ...run.plan, thresholds: { p50Ms: 1 } } })).toMatch(/^✗/);

@@ -1,7 +1,7 @@
 /** States the results of a run of the lab in words. */
 import { isSettingName } from '../../engine/plan/matrix.ts';
 import { settingDefinitions } from '../../engine/plan/settings.ts';
-import { hasLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
+import { hasLatency, isLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
 import type { Cell, GradeName } from '../../engine/statistics/cell.ts';
 import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../../engine/statistics/difference.ts';
 import { sum } from '../../engine/statistics/sum.ts';
@@ -27,8 +27,10 @@ interface Headline {
   readonly isClean?: true;
 }
 
-const DAMAGES = ['lost', 'duplicated', 'reordered'] as const;
+/** Only a stored run of a sale has `oversold`. */
+export const DAMAGES = ['lost', 'duplicated', 'reordered', 'oversold'] as const;
 const MAX_LISTED = 10;
+const MAX_NAMED_CELLS = 3;
 
 const foundIn = (cells: readonly Cell[], name: VerdictName): number =>
   sum(cells.map(({ verdict }) => verdict[name]?.found ?? 0));
@@ -117,6 +119,7 @@ function contradictionHeadline(summary: RunSummary): Headline | null {
 function damagePhrase(cells: readonly Cell[], name: VerdictName): string {
   const count = foundIn(cells, name);
   const verb = count === 1 ? 'was' : 'were';
+  if (name === 'oversold') return `${plural(count, 'seat')} ${verb} oversold`;
   const wasAcknowledged =
     name === 'lost' &&
     foundIn(
@@ -148,8 +151,23 @@ function damageSentences(summary: RunSummary, damage: VerdictName): string {
   return splits.sort((a, b) => b.rank - a.rank)[0]?.text ?? `${phrase}.`;
 }
 
+/** Also names the cells that lack the figure, because the others alone would look like the whole run. */
+function answer(summary: RunSummary): string | null {
+  const {
+    plan,
+    cells,
+    mainFigures: [name = ''],
+  } = summary;
+  const effect = largestEffect(summary);
+  const lacking = cells.filter(({ figures, attempts }) => attempts.length > 0 && !(name in figures));
+  if (effect === null || lacking.length === 0 || !isLatency(name)) return effect;
+  const labels =
+    lacking.length > MAX_NAMED_CELLS ? [plural(lacking.length, 'cell')] : lacking.map((cell) => cellLabel(plan, cell));
+  return `${effect} This leaves out ${listOf(labels, 'and')}, for which there is no such figure.`;
+}
+
 /** Describes the largest effect of a single setting on the first main figure. null if the run has no figures. */
-function answer({ plan, cells, mainFigures: [name] }: RunSummary): string | null {
+function largestEffect({ plan, cells, mainFigures: [name] }: RunSummary): string | null {
   if (name === undefined) return null;
   const rows = cells
     .flatMap((cell) => (cell.figures[name] === undefined ? [] : [{ ...cell.figures[name], cell }]))
