@@ -21,7 +21,9 @@ export function parseDuration(text: string): number {
 export function parseFault(text: string, durationMs = Infinity): readonly FaultStep[] {
   if (text.toLowerCase() === 'none') return [];
   if (/,\s*[a-z]/i.test(text))
-    throw new CommandError(`${values.quoted(text)} has several faults. Repeat --fault for each, or join them with +.`);
+    throw new CommandError(
+      `${values.quoted(text)} has several faults. Join those of one test with +. To compare faults in a study, ask a question for each.`,
+    );
   return text.split('+').map((typed) => {
     const step = typed
       .split(/([:@])/)

@@ -21,6 +21,7 @@ describe('seatlog lab', () => {
     ],
     ['run index --topic index.interval.bytes=1,2 --repeats 2 --dry-run', '(2 cells + 1 twin) × 2 rounds'],
     ['run --topic.segment.ms 1,2 --broker.num.io.threads=2 --dry-run', '(2 cells + 1 twin)'],
+    ['run --linger 5 --seconds 1m --dry-run', 'all cells: linger=5ms seconds=60'],
     ['run --rate 200,800 --partitions 6,128 --dry-run', '(4 cells + 1 twin)'],
     ['run --acks 1 --dry-run --json --name x', '"npx seatlog lab run --acks 1 --dry-run --json --name x"'],
   ])('%s prints "%s"', async (line, expected) => {

@@ -1,10 +1,12 @@
 import {
+  defaultSettings,
   detectableDifference,
   type Fitness,
   formatPercent,
   levelOf,
   type Plan,
   plural,
+  settingText,
   simulatedText,
 } from '@seatlog/load-tests';
 import { terminalText } from '@seatlog/runtime';
@@ -28,7 +30,17 @@ export function planText({ question, level, cells, order, rounds, estimatedSecon
 export function dryRunText(plan: Plan, fitness: Fitness | null): string {
   const cells = plan.cells.length === 1 ? [] : [...plan.cells.map(({ cell }) => `  ${cellText(cell)}`), ''];
   const sensitivity = plan.asks === 'speed' ? [sensitivityText(fitness, plan.rounds)] : [];
-  return [planText(plan), ...cells, ...plan.notes, ...sensitivity, ''].join('\n');
+  return [planText(plan), ...sharedSettings(plan), ...cells, ...plan.notes, ...sensitivity, ''].join('\n');
+}
+
+/** The settings of all cells that are not the defaults, as they were understood. */
+function sharedSettings({ cells, level }: Plan): string[] {
+  const defaults = { ...defaultSettings, ...levelOf(level).defaults };
+  const shared = Object.entries(cells[0]?.settings ?? {})
+    .filter(([name, value]) => value !== Reflect.get(defaults, name))
+    .filter(([name, value]) => cells.every(({ settings }) => Reflect.get(settings, name) === value))
+    .map(([name, value]) => `${name}=${settingText(name, value)}`);
+  return shared.length === 0 ? [] : [terminalText(`  all cells: ${shared.join(' ')}`)];
 }
 
 export function sensitivityText(fitness: Fitness | null, rounds: number): string {
