@@ -14,7 +14,7 @@ import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
 import { studyJunit, terminalStudyReport } from '../report/load/study-formats.ts';
 import { compareStudies } from '../report/load/study-gate.ts';
 import { studyResultOf } from '../report/load/study-result.ts';
-import { renderReport, reportFormats } from '../report/render-report.ts';
+import { renderReport, reportFormats, terminalReport } from '../report/render-report.ts';
 import { describeRun } from '../server/describe-run.ts';
 import { planStudy } from './plan-study.ts';
 import { parseStudy } from './study-file.ts';
@@ -63,7 +63,7 @@ it('a study has one folder and one report, which includes the file that repeats 
   expect([code, folder.state()]).toEqual([0, 'finished']);
   expect(readdirSync(join(folder.path, 'questions', 'size'))).not.toContain('report.html');
   expect(terminalStudyReport(studyResultOf(folder.read()))).toMatch(
-    /^sale\n\n[✓!] How many workers\?\n {2}.*--workers 2/,
+    /^sale\n[→!] The limits were met with 2 workers\..*\n1\. How many workers\?\n[→!] Only 2 workers met/s,
   );
   expect(read('report.md')).toContain(read('study.yaml'));
   expect(read('result.csv').match(/^\w+/gm)).toEqual(['question', 'size', 'size', 'single']);
@@ -118,9 +118,19 @@ it('two runs of a study are compared value by value', { tags: 'long' }, async ()
   });
 });
 
+const storedSale = () => new RunFolder(join(import.meta.dirname, 'stored-lab-sale')).read();
+
 it.each(reportFormats)('a sale that `lab run` has stored opens as %s', async (format) => {
-  const stored = new RunFolder(join(import.meta.dirname, 'stored-lab-sale')).read();
-  const text = Object.values(await renderReport(stored, format)).join();
-  expect(text).toContain('guards none');
+  const text = Object.values(await renderReport(storedSale(), format)).join();
+  expect(text).toContain('none');
   expect(text).not.toMatch(/NaN|undefined/);
+});
+
+it('a sale that `lab run` has stored has its own figures and limits', () => {
+  const stored = storedSale();
+  const reportWith = (thresholds: Record<string, number>) =>
+    terminalReport({ ...stored, plan: { ...stored.plan, thresholds } }).replaceAll(/\s+/g, ' ');
+  expect(reportWith({})).toContain('! 1 seat was oversold with guards=none');
+  expect(reportWith({})).toContain('guards acknowledged refused all 1 59 index 1 59 none 10 50');
+  expect(reportWith({ refused: 55 })).toMatch(/✗ .*refused of guards=all is 59, but the threshold is 55/);
 });

@@ -57,7 +57,7 @@ export interface Plan {
 }
 
 /** Format version of all files in the folder of a run. */
-export const RUN_VERSION = 3;
+export const RUN_VERSION = 4;
 
 export const planFile = (plan: Plan): string => `${JSON.stringify({ version: RUN_VERSION, ...plan })}\n`;
 

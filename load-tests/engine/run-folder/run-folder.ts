@@ -16,6 +16,7 @@ import { CommandError, errorMessage, readTextFile } from '@seatlog/runtime';
 import { fromVersion1, type Plan, planFile, RUN_VERSION } from '../plan/plan.ts';
 import { defaultSettings } from '../plan/settings.ts';
 import type { Attempt, Capacity, Run } from './attempt.ts';
+import { attemptOfVersion2, studyOfVersion3 } from './earlier-versions.ts';
 import type { LabEvent, LabEventBody } from './events.ts';
 
 /** The study that repeats a load test. */
@@ -81,9 +82,9 @@ export class RunFolder {
       throw new CommandError(`${join(this.path, 'plan.json')} is not the plan of a run.`);
     const plan = version === 1 ? fromVersion1(stored) : stored;
     const cells = plan.cells.map((cell) => ({ ...cell, settings: { ...defaultSettings, ...cell.settings } }));
-    // In versions 1 and 2, a sale can also be a run of the lab.
-    const isSaleOfLab = plan.level === 'ticketing' && plan.load === undefined;
-    return { ...plan, cells, ...(isSaleOfLab && { load: { thresholds: [], settleMs: 0 } }) };
+    const { load } = plan;
+    const hasEarlierFile = Number(version) <= 3 && load?.file !== undefined;
+    return { ...plan, cells, ...(hasEarlierFile && { load: { ...load, file: studyOfVersion3(load.file) } }) };
   }
 
   questions(): RunFolder[] {
@@ -105,7 +106,9 @@ export class RunFolder {
     const plan = this.plan();
     const files = this.#has('attempts') ? readdirSync(join(this.path, 'attempts')) : [];
     const single = files.filter((file) => file.endsWith('.json')).map((file) => this.#json(join('attempts', file)));
-    const attempts = [...this.#lines('attempts.jsonl'), ...single] as Attempt[];
+    const stored = [...this.#lines('attempts.jsonl'), ...single] as Attempt[];
+    const { version = 1 } = this.#json('plan.json') as { readonly version?: number };
+    const attempts = version <= 2 ? stored.map(attemptOfVersion2) : stored;
     return {
       plan,
       attempts: attempts.toSorted((a, b) => a.number - b.number),

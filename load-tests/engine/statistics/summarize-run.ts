@@ -168,7 +168,11 @@ function combineOutcomes(outcomes: readonly Outcome[]): CellOutcome {
 }
 
 /** Their thresholds are lower limits. All others are upper limits. */
-const LOWER_LIMITS = new Set(['ratePerSecond', 'offeredPerSecond', 'capacityPerSecond', 'acked']);
+const LOWER_LIMITS = new Set([
+  ...['ratePerSecond', 'offeredPerSecond', 'capacityPerSecond', 'acked'],
+  // Only in stored runs of a sale.
+  ...['confirmedPerSecond', 'seatsSold'],
+]);
 
 /** Returns a sentence for each cell and threshold that it missed. A figure that was not measured misses its threshold. */
 export function missedThresholds({ plan, cells }: RunSummary): string[] {

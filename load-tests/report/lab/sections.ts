@@ -18,7 +18,7 @@ import {
   simulatedIn,
 } from '../labels.ts';
 import { hasRows, type Report, type Section, type Table } from '../report.ts';
-import { conditionsOf, verdictOf } from './verdict.ts';
+import { DAMAGES, conditionsOf, verdictOf } from './verdict.ts';
 
 const MAX_LISTED_ATTEMPTS = 50;
 
@@ -26,9 +26,7 @@ export function labReport(summary: RunSummary): Report {
   const { plan, cells } = summary;
   const exitCode = exitCodeOf(summary);
   const hasFailed = exitCode === ExitCode.UNEXPECTED || exitCode === ExitCode.THRESHOLD;
-  const hasDamage = cells.some(
-    ({ verdict }) => verdict.lost?.found || verdict.duplicated?.found || verdict.reordered?.found,
-  );
+  const hasDamage = cells.some(({ verdict }) => DAMAGES.some((name) => verdict[name]?.found));
   return {
     mark: hasFailed ? '✗' : exitCode !== ExitCode.OK || hasDamage ? '!' : '✓',
     question: plan.question,

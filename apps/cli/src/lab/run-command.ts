@@ -73,12 +73,14 @@ export function addRunCommands(lab: CommandUnknownOpts, context: Context): void 
     .option('--json', JSON_EVENTS)
     .allowExcessArguments()
     .action(async (name, options) => {
-      const runs = name === undefined ? listRuns().filter((one) => one.plan().load === undefined) : [findRun(name)];
+      const runs = name === undefined ? listRuns().filter((one) => !isSale(one)) : [findRun(name)];
       const folder = runs.find((one) => one.state() !== 'finished');
       if (folder === undefined) throw new CommandError('There is nothing to resume. Start a run with seatlog lab run.');
-      context.exitCode = await (folder.plan().load ? executeLoad : execute)(context, folder, options);
+      context.exitCode = await (isSale(folder) ? executeLoad : execute)(context, folder, options);
     });
 }
+
+const isSale = (folder: RunFolder): boolean => folder.plan().level === 'ticketing';
 
 async function run(context: Context, request: RunRequest): Promise<number> {
   const plan = planOf(request);
@@ -135,7 +137,7 @@ function findExperiment(source: string): ExperimentFile {
 
 /** The console plans a load test, and starts it with `lab resume`. One that has started cannot go on. */
 function executeLoad({ terminal: { signal } }: Context, folder: RunFolder): Promise<number> {
-  if (folder.events().length === 0) return runLab(folder, { signal, onEvent: () => undefined });
+  if (folder.plan().load && folder.events().length === 0) return runLab(folder, { signal, onEvent: () => undefined });
   const file = folder.plan().load?.file === undefined ? [] : [shownPath(join(folder.path, STUDY_FILE))];
   throw new CommandError(`A load test cannot be resumed. Start it again with ${commandLine('load', file)}.`);
 }
