@@ -99,7 +99,7 @@ function countColumn(columns: readonly Column[]): Column | undefined {
 function timeColumn(columns: readonly Column[]): Column | undefined {
   const named = columns.filter(({ name }) => isTime(name));
   const clocks = columns.filter(({ first }) => hasClock(first));
-  const best = named.find((column) => clocks.includes(column)) ?? named.find(({ name }) => TIME.test(name));
+  const best = named.find(({ first }) => hasClock(first)) ?? named.find(({ name }) => TIME.test(name));
   const others = clocks.length > 0 ? clocks : named;
   if (best !== undefined || others.length < 2) return best ?? others[0];
   throw unclear(others, 'may have the times', 'put them into one column with the heading "time"');

@@ -24,7 +24,8 @@ export function parseArrivalsCsv(text: string, file: string, speed: number, note
   if (!header) throw new InputError('INVALID_LINE', `${file} has no header "time" or "count"`, HINT);
   if (start > 0) note(`warning: ignoring ${start} row(s) above the data of ${file}`);
   // Exports that were joined repeat their header.
-  const rows = all.slice(start).filter(({ cells }) => cells.join() !== header.cells.join());
+  const headings = header.cells.join();
+  const rows = all.slice(start).filter(({ cells }) => cells.join() !== headings);
   if (rows.length === 0) throw new InputError('INVALID_LINE', `${file} has no arrivals`, HINT);
   const ofHeader = `${file}, line ${header.line}`;
   const columns = inputAt(ofHeader, () =>
