@@ -5,10 +5,10 @@
  * Orders that find no free connection within a second are not sent, as behind a proxy with a limit of connections.
  *
  * `--crowd` sends a crowd for each of `--rates` to the whole shop instead, without a limit. Each buyer has a connection of
- * their own, sends one order, and waits for up to ten seconds. The shop takes turns with the minimal sale, which gets the
- * same crowds, and shows what this machine allows.
+ * their own, sends one order, and waits for up to ten seconds. With `--retries`, they retry for a minute instead, as those
+ * of `seatlog load --crowd` do.
  *
- * With a FOLDER, the shop is that of another checkout. The generator and the minimal sale are always those of this one.
+ * With a FOLDER, the shop is that of another checkout. The generator is always that of this one.
  */
 import { cpuMsOf } from './runner/process-cpu.ts';
 import { percent, printReport, table } from './runner/report.ts';
@@ -26,11 +26,11 @@ const RECOVERY_SECONDS = 5;
 /** The rate of normal operation, as a share of the peak. */
 const CALM_SHARE = 0.4;
 
-const { checkout, crowd, rates, cpu: share, seconds, connections } = readArguments('overload');
+const { checkout, crowd, retries, rates, cpu: share, seconds, connections } = readArguments('overload');
 
-if (crowd) {
-  const report = await measureCrowds(rates, seconds, checkout);
-  printReport(table(crowdRows(report)), { benchmark: 'overload', ...report });
+if (crowd || retries) {
+  const shop = await measureCrowds(rates, seconds, retries, checkout);
+  printReport(table(crowdRows(shop)), { benchmark: 'overload', shop });
   process.exit();
 }
 

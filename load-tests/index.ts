@@ -44,6 +44,7 @@ export { optionsOf } from './study/entries.ts';
 export { parseThresholds } from './study/plan-load.ts';
 export { NO_STUDY, type PlannedStudy, planStudy } from './study/plan-study.ts';
 export { listStudies, readStudy, type Study, withPathsIn } from './study/study-file.ts';
+export { isSpike } from './levels/sale/buyers/profiles.ts';
 export { buyersText } from './report/load/conditions.ts';
 export { type LoadResult, loadResultOf } from './report/load/result.ts';
 export type { ShopAccess } from './levels/sale/trials/target-trial.ts';

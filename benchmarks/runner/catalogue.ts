@@ -52,10 +52,11 @@ export const BENCHMARKS = {
   },
   overload: {
     measures:
-      'the orders that the booking API accepts when it is offered too many; with --crowd, beside the minimal sale',
+      'the orders that the booking API accepts when it is offered too many; with --crowd, those of the whole shop, and with --retries under buyers who retry',
     positionals: { checkout: folder },
     options: {
       crowd: flag,
+      retries: flag,
       rates: value('300,600,1000,2000', positives),
       cpu: decimal(0.2, { min: 0.001, max: 1 }),
       seconds: decimal(15, { min: 1 }),

@@ -32,6 +32,8 @@ export interface SaleOptions
   readonly seats: number;
   readonly maxSeatsPerEvent?: number;
   readonly settings?: Partial<Settings>;
+  /** The buyers of a crowd leave after their first response. */
+  readonly withoutRetries?: boolean;
 }
 
 export interface Sale extends AsyncDisposable {
@@ -61,7 +63,14 @@ export async function startShop(
 }
 
 export async function startSale(options: SaleOptions): Promise<Sale> {
-  const { checkout = repositoryRoot, seats, maxSeatsPerEvent, settings: changes, ...shopOptions } = options;
+  const {
+    checkout = repositoryRoot,
+    seats,
+    maxSeatsPerEvent,
+    settings: changes,
+    withoutRetries,
+    ...shopOptions
+  } = options;
   await using resources = new AsyncDisposableStack();
   const seatsPerEvent = Math.min(seats, maxSeatsPerEvent ?? MAX_SEATS_PER_EVENT);
   const venues = Array.from({ length: Math.ceil(seats / seatsPerEvent) }, (_, index) =>
@@ -79,7 +88,7 @@ export async function startSale(options: SaleOptions): Promise<Sale> {
     if (venue === undefined) return;
     await placeOpeningOrder(bookingApiUrl, venue, new Journal());
     const job = { settings, bookingApiUrl, venues: { 'warm-up': venue, measurement: venue }, seed: 1 };
-    await generator.call('prepare', { ...job, sessions: settings.crowd === 'off' ? SESSIONS : 0 });
+    await generator.call('prepare', { ...job, withoutRetries, sessions: settings.crowd === 'off' ? SESSIONS : 0 });
     seatsLeft = venue.seatIds.length;
   };
   await openNextEvent();

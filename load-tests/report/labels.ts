@@ -21,6 +21,10 @@ const figureLabels: Readonly<Record<string, string>> = {
   allTakenMs: 'time until every seat was sold or in an abandoned basket',
   mostSoldMs: 'time to 90 % of the orders',
   soldOutMs: 'time until sold out',
+  soldOutToldP50Ms: 'p50 of the wait for "sold out"',
+  soldOutToldP99Ms: 'p99 of the wait for "sold out"',
+  turnedAwayP50Ms: 'p50 of the wait for a no',
+  turnedAwayP99Ms: 'p99 of the wait for a no',
   offeredPerSecond: 'offered rate',
   ratePerSecond: 'acknowledged rate',
   acked: 'acknowledged',
@@ -78,7 +82,12 @@ export function figureLabel(name: string): string {
 
 /** The label in a load test. Brokers acknowledge records, but a shop accepts orders. */
 export const saleLabel = (name: string): string =>
-  ({ lost: 'lost orders', oversold: 'seats sold twice', acked: 'accepted orders' })[name] ??
+  ({
+    dropped: 'buyers whom the generator could not send',
+    lost: 'lost orders',
+    oversold: 'seats sold twice',
+    acked: 'accepted orders',
+  })[name] ??
   figureLabel(name)
     .replace('acknowledged', 'accepted')
     .replace(/(?<=^p[\d.]+) latency/, ' to the response');

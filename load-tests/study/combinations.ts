@@ -9,20 +9,7 @@ export const findsPace = ({ pace = '' }: LoadOptions): boolean => bareValue(pace
 
 /** They need the routes or the settings of Seatlog's shop. */
 const WITHOUT_DRIVER: readonly OptionName[] = [
-  ...([
-    'check',
-    'shard',
-    'fans',
-    'pace',
-    'event',
-    'think',
-    'mix',
-    'crowd',
-    'no-keep-alive',
-    'key',
-    'apis',
-    'dates',
-  ] as const),
+  ...(['check', 'shard', 'fans', 'pace', 'event', 'think', 'mix', 'no-keep-alive', 'key', 'apis', 'dates'] as const),
   ...(['mode', 'guards', 'web', 'provider-latency', 'provider-p99', 'provider-limit', 'provider-faults'] as const),
 ];
 

@@ -70,10 +70,12 @@ export const BUYER_OPTIONS = {
     value: 'shares',
     help: 'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens or through the front page (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1, and front=0.2 with several dates)',
   },
-  crowd: { help: 'a spike: each buyer orders one seat on a connection of their own, with no orders before it' },
+  crowd: {
+    help: 'a spike without a warm-up: each buyer orders one seat on a connection of their own, waits for Retry-After, and tries another seat after a taken one',
+  },
   patience: {
     value: 'time',
-    help: 'how long a buyer of --crowd or --driver (default: 10s) or a fan (20s) waits for a response',
+    help: 'how long a buyer of --crowd (default: 60s) or --driver (10s) keeps trying, or a fan waits for a response (20s)',
   },
   connections: { value: 'n', help: 'connections that the buyers share without --crowd (default: 512)' },
   'no-keep-alive': { help: 'open each of these connections again for every request' },

@@ -40,6 +40,8 @@ const DEFAULT_SECONDS = '10';
 const FIRST_RATE_OF_SEARCH = '100';
 /** Cold processes keep up with a low rate, so they only need to open their connections. */
 const WARM_UP = { seconds: 5, lowRate: 50, secondsAtLowRate: 1 };
+/** Twice the longest wait that the shop asks for, so that a buyer can be refused a second time. */
+const CROWD_PATIENCE = '60s';
 /** The patience is that of the shop's pages. Fans in a long queue look at it only once a minute, so `settle` is longer. */
 const FANS = { think: '12s', patience: '20s', mix: 'pairs=0.9+best=0.8+leaving=0.05', settle: 90 };
 const MAX_START_DELAY_MS = 86_400_000;
@@ -104,6 +106,7 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, unknow
     brokers: options.brokers ?? (hasReplicas ? '3' : '1'),
     profile: options.profile ?? defaultProfile(options),
     mix: options.mix ?? (crowd && 'pairs=0'),
+    patience: options.patience ?? (crowd && CROWD_PATIENCE),
     ...arrivalSettings(options, load),
     'warm-up': target === undefined ? (options['warm-up'] ?? defaultWarmUp(options)) : 0,
     fault: fault.join('+') || 'none',
@@ -140,7 +143,7 @@ function fanSettings(options: LoadOptions, lists: Lists): Record<string, string 
   return { ...settings, rate: fans / Number(seconds) };
 }
 
-/** Each buyer of a crowd sends one order, wherever the shop runs. */
+/** The buyers of a crowd skip the page, wherever the shop runs. */
 function defaultProfile({ target, crowd, driver }: LoadOptions): string {
   return target === undefined || crowd || driver !== undefined ? 'constant' : 'page';
 }

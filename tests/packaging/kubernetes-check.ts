@@ -12,7 +12,8 @@ import { repository } from '../repository/compose-file.ts';
 const WAIT = '--timeout=10m';
 /** Pods restart during these sales, so `sell` judges the buyers itself. */
 const LIMITS = ['--threshold=confirmP50Ms<2m', '--threshold=failedBuyerShare<50%'];
-const LOAD = ['load', '--event=midsummer-open-air', '--rate=8', ...LIMITS, '--json'];
+const RATE = 8;
+const LOAD = ['load', '--event=midsummer-open-air', `--rate=${RATE}`, ...LIMITS, '--json'];
 /** Above this share of buyers who never started, the shop was not under load. */
 const MAX_UNSENT_SHARE = 0.02;
 /** Longer than an upgrade on two cores. */
@@ -82,10 +83,10 @@ class Trial {
    * second. It then leaves out the buyers of that moment, which says nothing about the shop.
    */
   async sell(seconds: number): Promise<void> {
-    const output = await this.run('seatlog', ...LOAD, `--seconds=${seconds}`);
+    const unsent = `--threshold=dropped<=${Math.floor(MAX_UNSENT_SHARE * RATE * seconds)}`;
+    const output = await this.run('seatlog', ...LOAD, `--seconds=${seconds}`, unsent);
     const { verdict, figures } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as LoadReport;
-    if (figures.failedBuyers > figures.dropped || figures.dropped > MAX_UNSENT_SHARE * figures.buyers)
-      throw new CommandError(verdict.join(' '));
+    if (figures.failedBuyers > 0) throw new CommandError(verdict.join(' '));
     if (figures.dropped > 0)
       process.stderr.write(`! The generator could not start ${figures.dropped} of ${figures.buyers} buyers on time.\n`);
   }

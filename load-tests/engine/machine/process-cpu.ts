@@ -97,20 +97,21 @@ export class CpuMeter {
     this.#usedMs.clear();
   }
 
-  /** Call it once a second. */
-  endSecond(atMs = performance.now()): void {
+  /** Call it once a second. Returns the milliseconds so far. */
+  endSecond(atMs = performance.now()): ReadonlyMap<string, number> {
     const usedMs = this.sample();
     const [startMs, startUsedMs] = this.#seconds[0] ?? [atMs];
     if (this.#seconds.push([atMs, usedMs]) > PEAK_SECONDS) this.#seconds.shift();
     // Seconds can be reported in a burst.
     const isShort = atMs - startMs < MIN_WINDOW_MS;
-    if (isShort && this.#hasWindow) return;
+    if (isShort && this.#hasWindow) return usedMs;
     if (!this.#hasWindow) this.peakCores.clear();
     this.#hasWindow = !isShort;
     for (const [name, ms] of usedMs) {
       const cores = (ms - (startUsedMs?.get(name) ?? 0)) / (atMs - startMs);
       this.peakCores.set(name, Math.max(cores, this.peakCores.get(name) ?? 0));
     }
+    return usedMs;
   }
 
   /** Returns the milliseconds so far. */

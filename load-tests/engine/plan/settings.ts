@@ -231,7 +231,7 @@ export const settingDefinitions = {
     'whether each buyer has a connection of their own, and the whole shop runs',
     onOrOff('off'),
   ),
-  patience: setting(TICKETING, 'how long a buyer of a crowd waits for a response', time('s', 10, 1, 300)),
+  patience: setting(TICKETING, 'how long a buyer of a crowd keeps trying', time('s', 10, 1, 300)),
   web: setting(TICKETING, 'whether the seat projector and the console run', onOrOff('off')),
   guards: setting(TICKETING, 'what prevents a second sale of a seat', oneOf('all', 'index', 'none')),
   provider: setting(

@@ -7,7 +7,7 @@ import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Threshold } from '../plan/load-plan.ts';
 import type { Verdict } from '../verdict.ts';
 import type { AdmissionPoint, FanCounts, Rehearsal } from './rehearsal.ts';
-import type { BuyerCounts, FaultSpan, Members, SaleEvent, TicketPoint } from './sale-facts.ts';
+import type { BuyerCounts, FaultSpan, Members, SaleEvent, Spike, TicketPoint } from './sale-facts.ts';
 
 /** Records or orders of the measurement, without the warm-up. */
 export interface Counts {
@@ -41,10 +41,14 @@ export interface SeriesPoint {
   readonly p50Ms?: number | null;
   /** Failed requests by reason. */
   readonly failures?: Readonly<Record<string, number>>;
+  /** Only in a spike: the requests that were not the first of their buyer. */
+  readonly retries?: number | undefined;
   /** Only in the events of a sale of the demo, for its control room. */
   readonly verdict?: LiveVerdict | undefined;
   /** Only in a rehearsal: all fans so far, at the end of this second. */
   readonly fans?: FanCounts | undefined;
+  /** Only in the rehearsal of a temporary shop: the CPU time of all its processes. */
+  readonly cpuMs?: number;
   /** Only while the event has a queue. */
   readonly admission?: AdmissionPoint | undefined;
   /** Size of the smallest ISR. */
@@ -149,6 +153,7 @@ export interface Measurement {
   readonly members?: Members;
   readonly timeline?: readonly SaleEvent[];
   readonly rehearsal?: Rehearsal | undefined;
+  readonly spike?: Spike | undefined;
   readonly stages?: readonly OrderStage[];
   readonly confirmations?: readonly ConfirmationPoint[] | undefined;
   readonly shop?: ShopSettings;

@@ -15,7 +15,11 @@ export const FAN_STEPS = {
   ticket: { name: 'getting the tickets', maxMs: 10_000 },
 } as const satisfies Record<FanStep, unknown>;
 
-export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail'] as const satisfies (FanWait | 'mail')[];
+export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail', 'soldOutTold'] as const satisfies (
+  | FanWait
+  | 'mail'
+  | 'soldOutTold'
+)[];
 
 /** `mostSoldMs` is the time to this share of the orders. The rest depends on the slowest fans and on abandoned baskets. */
 export const MOST_ORDERS_SHARE = 0.9;
@@ -23,7 +27,7 @@ export const MOST_ORDERS_SHARE = 0.9;
 /** The names of the figures that only a rehearsal has. A time is missing if no fan got that far. */
 export const FAN_FIGURES = [
   ...[...Object.keys(FAN_STEPS), ...FAN_WAITS].flatMap((name) => [`${name}P50Ms`, `${name}P99Ms`]),
-  ...['mostSoldMs', 'allTakenMs', 'admittedFans', 'foundPace'],
+  ...['mostSoldMs', 'allTakenMs', 'admittedFans', 'foundPace', 'cpuMsPerWaitingFan', 'cpuMsPerBuyingFan'],
   ...[
     'soldOutMs',
     'lastTicketMs',

@@ -10,7 +10,20 @@ export interface BuyerCounts {
   readonly lost: number;
   /** They still waited when the test was interrupted, or when its check gave up. */
   readonly unfinished: number;
+  /** The generator was late, or had no connection for them. Missing if it sent all, and in runs that count them as failed. */
+  readonly notSent?: number;
 }
+
+/** What only a spike has, whose buyers retry. */
+export interface Spike {
+  readonly seats: number;
+  readonly unsoldSeats: number;
+  /** How many buyers needed each number of requests for their answer, or until they gave up. */
+  readonly buyersByRequests: Readonly<Record<string, number>>;
+}
+
+/** The names of its figures. A time is missing if it did not occur. */
+export const SPIKE_FIGURES = ['soldOutMs', 'turnedAwayP50Ms', 'turnedAwayP99Ms', 'requestsPerBuyer'];
 
 /** The buyers who ordered in one second. A time is null if there is no buyer for it. */
 export interface TicketPoint {

@@ -5,6 +5,7 @@ import { CpuMeter } from '../machine/process-cpu.ts';
 import type { Plan, PlannedAttempt } from '../plan/plan.ts';
 import type { Settings } from '../plan/settings.ts';
 import { type Attempt, emptyMeasurement, type MachineNoise, type SeriesPoint } from '../run-folder/attempt.ts';
+import { sum } from '../statistics/sum.ts';
 import { isUnsteady, warmUp } from './load-steps.ts';
 import type { MeasurementListener, Trial } from './subject.ts';
 
@@ -30,10 +31,13 @@ export async function measureTrial(trial: Trial, options: TrialOptions): Promise
   const series: SeriesPoint[] = [];
   const stopNoiseMeter = startNoiseMeter(options.directory, settings.durability === 'synced');
   const cpu = new CpuMeter(() => trial.pids?.() ?? new Map());
+  let earlierMs = 0;
   await trial.measure(rate, {
     onSecond(point) {
-      cpu.endSecond();
-      series.push({ ...point, verdict: undefined });
+      const shopMs = sum([...cpu.endSecond()].map(([name, ms]) => (name === 'generator' ? 0 : ms)));
+      const ofShop = point.fans && shopMs > 0 && { cpuMs: Math.round(shopMs - earlierMs) };
+      earlierMs = shopMs;
+      series.push({ ...point, ...ofShop, verdict: undefined });
       options.onSecond(point);
     },
     onFault(message) {

@@ -4,6 +4,7 @@ import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
 import type { Attempt, Run, ThresholdResult } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
 import { ackedPerSecond, figureOf } from './attempt-figures.ts';
+import { cpuMsPerBuyingFan, cpuMsPerWaitingFan } from './fan-cpu.ts';
 import { NEVER_MS } from './numbers.ts';
 import { sum } from './sum.ts';
 
@@ -21,11 +22,24 @@ const figure =
   ({ figures }: Load): number | undefined =>
     figures[name];
 
-/** Includes the buyers who could not start. */
+/** A stored run without the outcomes of its buyers includes those who could not start. */
 const failedBuyers = ({ buyers, figures, counts }: Load): number =>
   buyers?.failed ?? (figures['failedBuyers'] ?? 0) + counts.dropped;
 
-/** Known for each step of a search. An arrival that was dropped counts as a failed request. */
+/** A stored run may count each buyer who could not start as a failed request. */
+const requests = ({ figures, failures }: Load): number =>
+  (figures['requests'] ?? 0) + (failures?.find(({ reason }) => reason === 'NOT_SENT')?.count ?? 0);
+
+const sentBuyers = ({ counts, buyers }: Load): number => Math.max(1, counts.offered - (buyers?.notSent ?? 0));
+
+/** If the generator could not send more than this share of its buyers, the shop has not met the planned load. */
+const MAX_NOT_SENT_SHARE = 0.01;
+
+function missesBuyers({ counts, buyers }: Pick<Load, 'counts' | 'buyers'>): boolean {
+  return (buyers?.notSent ?? 0) > MAX_NOT_SENT_SHARE * counts.offered;
+}
+
+/** Known for each step of a search. */
 export const loadReaders = {
   p50Ms: latency('p50'),
   p95Ms: latency('p95'),
@@ -33,12 +47,12 @@ export const loadReaders = {
   p999Ms: latency('p999'),
   maxMs: latency('max'),
   failed,
-  failedShare: (load: Load) => failed(load) / Math.max(1, (load.figures['requests'] ?? 0) + load.counts.dropped),
+  failedShare: (load: Load) => failed(load) / Math.max(1, requests(load)),
   failedBuyers,
-  failedBuyerShare: (load: Load) => failedBuyers(load) / Math.max(1, load.counts.offered),
-  soldOutShare: ({ counts, figures }: Load) => (figures['soldOutBuyers'] ?? 0) / Math.max(1, counts.offered),
-  queuedShare: ({ counts, figures }: Load) => (figures['queuedBuyers'] ?? 0) / Math.max(1, counts.offered),
-  dropped: ({ counts }: Load) => counts.dropped,
+  failedBuyerShare: (load: Load) => failedBuyers(load) / sentBuyers(load),
+  soldOutShare: (load: Load) => (load.figures['soldOutBuyers'] ?? 0) / sentBuyers(load),
+  queuedShare: (load: Load) => (load.figures['queuedBuyers'] ?? 0) / sentBuyers(load),
+  dropped: ({ counts, buyers }: Load) => buyers?.notSent ?? counts.dropped,
   ratePerSecond: ackedPerSecond,
   confirmedPerSecond: figure('confirmedPerSecond'),
   confirmP50Ms: figure('confirmP50Ms'),
@@ -100,6 +114,8 @@ const testReaders = {
     ),
   cpuMsPerOrder: ({ cpuMsPerThousand }) =>
     sum(Object.values({ ...cpuMsPerThousand, generator: 0 })) / 1000 || undefined,
+  cpuMsPerWaitingFan: ({ series }) => cpuMsPerWaitingFan(series),
+  cpuMsPerBuyingFan: ({ series }) => cpuMsPerBuyingFan(series),
 } satisfies Readonly<Record<string, (attempt: Attempt) => number | undefined>>;
 
 export function valueOf(name: string, load: Load | Attempt): number | undefined {
@@ -139,7 +155,9 @@ export function outcomeOf(load: LoadPlan, attempt: Attempt): LoadOutcome {
     ? limitOf(attempt).held !== undefined
     : judgeThresholds(limitsOf(load, attempt), attempt).every(({ held }) => held);
   if (!hasHeld) return 'missed-threshold';
-  return attempt.fault?.noEffect === undefined ? 'passed' : 'inconclusive';
+  // Each step of a search has a limit for the buyers who were not sent.
+  const lacksLoad = missesBuyers(attempt) && !load.findsLimit && !hasLimit('dropped');
+  return attempt.fault?.noEffect === undefined && !lacksLoad ? 'passed' : 'inconclusive';
 }
 
 /** In a list, damage that the value's own settings permit only rules that value out. */

@@ -9,6 +9,7 @@ import { colour, figure, panels, plot } from '../plot.ts';
 import { barChart } from './bar-chart.ts';
 import { shownTest } from './comparison.ts';
 import { decidingLimit } from './deciding-limit.ts';
+import { spikeChart } from './spike.ts';
 import { waterfalls } from './stages.ts';
 import type { LoadResult } from './result.ts';
 import type { Second, TestResult } from './test-result.ts';
@@ -52,8 +53,13 @@ function shownOf(result: LoadResult): Shown[] {
     : [{ test: result, name: 'buyers' }];
 }
 
-/** The first one shows the figure that has decided. The others are for the details. */
+/** The first one shows the course of a spike, or else the figure that has decided. The others are for the details. */
 export function mainCharts(result: LoadResult, scope: Scope): Content[] {
+  const isSpike = result.spike !== null && result.comparison === null;
+  return [...(isSpike ? [spikeChart(result, scope)] : []), ...decidingCharts(result, scope)];
+}
+
+function decidingCharts(result: LoadResult, scope: Scope): Content[] {
   const { comparison, rehearsal, steps } = result;
   const shown = shownOf(result);
   const limits = steps.length > 0 ? [] : decidingLimit(shown.map(({ test }) => test));

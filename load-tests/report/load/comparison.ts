@@ -107,7 +107,14 @@ function addBuyers(tests: readonly TestResult[]): BuyerCounts | null {
   if (tests.some(({ buyers }) => buyers === null)) return null;
   const total = (name: keyof BuyerCounts): number => sum(tests.map(({ buyers }) => buyers?.[name] ?? 0));
   const [ticket, turnedAway, failed] = [total('ticket'), total('turnedAway'), total('failed')];
-  return { ticket, turnedAway, failed, lost: total('lost'), unfinished: total('unfinished') };
+  return {
+    ticket,
+    turnedAway,
+    failed,
+    lost: total('lost'),
+    unfinished: total('unfinished'),
+    ...(total('notSent') > 0 && { notSent: total('notSent') }),
+  };
 }
 
 export const labelOf = ({ values }: Comparison, value: string | null): string =>

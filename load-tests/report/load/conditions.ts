@@ -31,6 +31,7 @@ const isBusy = (othersShare: number): boolean => Math.round(100 * othersShare) /
 export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[] {
   const { machine, counts, generatorDelayP99Ms: delayMs = 0 } = attempt;
   const { standstillMs = 0, lateStartMs = 0, heldBackBuyers = 0, connectionLimit = 0 } = attempt.figures;
+  const notSent = attempt.buyers?.notSent ?? 0;
   const signs = new Map(machine ? machineSigns(machine, []) : []);
   const othersShare = machine?.othersShare ?? 0;
   const others = signs.delete('others') && target === undefined && isBusy(othersShare) && formatPercent(othersShare);
@@ -42,6 +43,8 @@ export function disturbancesOf({ target }: LoadPlan, attempt: Attempt): string[]
     Math.round(delayMs) > MAX_GENERATOR_DELAY_MS &&
       `The generator was ${formatMs(delayMs)} late (p99), and the limit is ${formatMs(MAX_GENERATOR_DELAY_MS)}.`,
     lateStartMs > MAX_START_DELAY_MS && `A generator began ${formatMs(lateStartMs)} after --start-at.`,
+    notSent > 0 &&
+      `The generator could not send ${formatNumber(notSent)} of ${plural(counts.offered, 'buyer')}. That is its own limit, so they are in no other figure.`,
     heldBackBuyers > 0 &&
       `${formatNumber(heldBackBuyers)} of ${plural(counts.offered, 'buyer')} found all ${plural(connectionLimit, 'connection')} of the generator in use.`,
   ]);
@@ -68,7 +71,7 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
   const { held, broken } = limitOf(attempt);
   const step = broken ?? held;
   return present([
-    buyersText(settings),
+    buyersText(settings, attempt.spike !== undefined),
     shopText(load?.target, settings, attempt),
     simulated && `Simulated: ${simulated}.`,
     providerText(settings),
@@ -89,8 +92,14 @@ export function conditionsOf(plan: Plan, settings: Settings, attempt: Attempt): 
   ]);
 }
 
-/** Also the first line of the progress. */
-export function buyersText({ profile, crowd, patience, service }: Settings): string {
+/** Also the first line of the progress. `hasRetries` is false for a stored spike whose buyers did not retry. */
+export function buyersText(settings: Settings, hasRetries: boolean): string {
+  const { profile, crowd, patience, service } = settings;
+  const retries = `Each waits for Retry-After, repeats the request, and tries another seat after a taken one, for up to ${patience} s.`;
+  if (hasRetries && service === undefined)
+    return `Buyers: a spike with the profile ${profile}, each on a connection of their own. ${retries}`;
+  if (hasRetries)
+    return `Buyers: a spike through the driver. ${retries} A tenth compete for a seat, and a tenth repeat their request.`;
   if (service !== undefined)
     return `Buyers: each orders one seat through the driver, and retries for ${patience} s. A tenth compete for a seat, and a tenth repeat their request.`;
   if (profile === 'fans') return 'Buyers: fans, who do what a browser does.';

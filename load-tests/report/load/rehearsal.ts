@@ -7,6 +7,7 @@ import {
   QUEUE_LIMITS,
   type Rehearsal,
 } from '../../engine/run-folder/rehearsal.ts';
+import { MIN_FANS, MIN_ORDERS } from '../../engine/statistics/fan-cpu.ts';
 import { duration } from '../../engine/statistics/numbers.ts';
 import { sum } from '../../engine/statistics/sum.ts';
 import { capitalize, formatNumber, formatPercent, optional, plural } from '../labels.ts';
@@ -109,11 +110,37 @@ export function rehearsalFacts({ figures }: Test, rehearsal: Rehearsal): Fact[] 
       'no fan came from a queue',
     ),
     wait('Ticket', 'payToTicket', 'after pressing Pay', 'no fan got one'),
+    wait('Told "sold out"', 'soldOutTold', 'wait during the sale', 'no fan was'),
     wait(
       'Mail',
       'mail',
       `after the ticket${unsentMails ? `, with ${formatNumber(unsentMails)} unsent` : ''}`,
       unsentMails === undefined ? 'not measured' : 'none was sent',
+    ),
+    ...cpuFacts(figures),
+  ];
+}
+
+/** The test knows the CPU time only of a temporary shop. */
+function cpuFacts({ cpuMsPerOrder, cpuMsPerWaitingFan, cpuMsPerBuyingFan }: Test['figures']): Fact[] {
+  const fact = (label: string, ms: number | undefined, remark: string, otherwise: string): Fact => [
+    label,
+    time(ms),
+    ms === undefined ? `needs ${otherwise}` : `at most, ${remark}`,
+  ];
+  if ((cpuMsPerOrder ?? cpuMsPerWaitingFan) === undefined) return [];
+  return [
+    fact(
+      'CPU per waiting fan',
+      cpuMsPerWaitingFan,
+      'for the page and a place',
+      `${plural(MIN_FANS, 'fan')} before the first orders`,
+    ),
+    fact(
+      'CPU per buying fan',
+      cpuMsPerBuyingFan,
+      'for an order from the page to the ticket',
+      plural(MIN_ORDERS, 'order'),
     ),
   ];
 }

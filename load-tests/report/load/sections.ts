@@ -5,6 +5,7 @@ import { hasRows, type Report, type Section, type Table } from '../report.ts';
 import { rowOf, shownTest, type ValueRow } from './comparison.ts';
 import { rehearsalFacts, rehearsalSections } from './rehearsal.ts';
 import { type LoadResult, markOf } from './result.ts';
+import { requestSection, spikeFacts } from './spike.ts';
 import { largestStages, stagesOfValues, stageTable } from './stages.ts';
 import type { TestResult } from './test-result.ts';
 import { foundText, requirementText } from './verdict.ts';
@@ -44,6 +45,7 @@ export function testSections(test: TestResult, maxRows: number): Section[] {
     limitSection(test),
     { title: 'Figures', guide: '', style: 'figures', table: [['figure', 'value', ''], ...factsOf(test)] },
     failureSection(test),
+    ...(test.spike ? [requestSection(test.spike)] : []),
     stepSection(test),
     ...(test.rehearsal ? rehearsalSections(test, test.rehearsal, maxRows) : []),
     {
@@ -87,6 +89,7 @@ function factsOf(test: TestResult): Fact[] {
   const backlog = orders.lost ? `orders besides the ${formatNumber(orders.lost)} lost` : 'orders';
   const facts: (Fact | false)[] = [
     ...buyerFacts(test),
+    ...(test.spike ? spikeFacts(test, test.spike) : []),
     ...(rehearsal ? rehearsalFacts(test, rehearsal) : [...rates, ...speeds]),
     [
       'Peak backlog',
@@ -117,7 +120,8 @@ function buyerFacts({ buyers, figures }: TestResult): Fact[] {
     optional(figures['failedBuyers']),
     remark({
       noResponseBuyers: 'without a response',
-      dropped: 'not sent',
+      // A stored run counts them as failed.
+      ...(!buyers?.notSent && { dropped: 'not sent' }),
       acceptedAfterLeaving: 'accepted after leaving',
     }),
   ];
@@ -137,6 +141,7 @@ function buyerFacts({ buyers, figures }: TestResult): Fact[] {
     failed,
     ['Lost', formatNumber(buyers.lost), 'after their order was accepted'],
     ...unfinished,
+    ...(buyers.notSent ? [['Not sent', formatNumber(buyers.notSent), 'a limit of the generator'] as const] : []),
   ];
 }
 
@@ -278,6 +283,7 @@ const OUTCOMES: Readonly<Record<keyof BuyerCounts, string>> = {
   failed: 'failed',
   lost: 'lost',
   unfinished: 'still waiting',
+  notSent: 'not sent',
 };
 
 const COLUMNS = {
@@ -291,6 +297,8 @@ const COLUMNS = {
   confirmedPerSecond: 'confirmed',
   limitPerSecond: 'held',
   mostSoldMs: '90 % sold',
+  soldOutMs: 'sold out',
+  requestsPerBuyer: 'requests per buyer',
 };
 
 /** A fan has the ticket only when the page shows it, and waits for the response as one of the steps. */
@@ -307,7 +315,10 @@ function rowSections(first: string, rows: readonly Row[]): Section[] {
   ];
   const hasFans = rows.some((row) => 'errorFans' in row.figures);
   const outcomes = Object.entries(OUTCOMES)
-    .filter(([name]) => name !== 'unfinished' || rows.some(({ buyers }) => buyers?.unfinished))
+    .filter(
+      ([name]) =>
+        !['unfinished', 'notSent'].includes(name) || rows.some(({ buyers }) => buyers?.[name as keyof BuyerCounts]),
+    )
     .map(([name, heading]) => [heading, (row: Row) => optional(row.buyers?.[name as keyof BuyerCounts])] as const);
   const ofStoredRun = [
     ['failed', ({ figures }: Row) => optional(figures['failedBuyers'])],

@@ -12,7 +12,14 @@ import type {
   ThresholdResult,
 } from '../../engine/run-folder/attempt.ts';
 import { FAN_FIGURES, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
-import type { BuyerCounts, FaultSpan, Members, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
+import {
+  type BuyerCounts,
+  type FaultSpan,
+  type Members,
+  type SaleEvent,
+  type Spike,
+  SPIKE_FIGURES,
+} from '../../engine/run-folder/sale-facts.ts';
 import { failedTrial } from '../../engine/runner/measure-trial.ts';
 import {
   hasFigures,
@@ -37,6 +44,7 @@ export const LOAD_FIGURES = [
   ...['failedBuyers', 'failedBuyerShare', 'noResponseBuyers', 'dropped', 'acceptedAfterLeaving'],
   ...['queuedBuyers', 'leftBuyers', 'soldOutBuyers', 'soldOutShare', 'takenSeats', 'declinedCards', 'lateRejections'],
   ...['workersInDatabase', 'longestQueryMs', 'limitedPayments', 'cpuMsPerOrder'],
+  ...SPIKE_FIGURES,
 ];
 
 const NO_MEMBERS: Members = { workers: [], partitions: [], brokers: [], apis: [] };
@@ -72,6 +80,8 @@ export interface TestResult extends Members {
   readonly steps: readonly LimitStep[];
   /** Only with fans. */
   readonly rehearsal: Rehearsal | null;
+  /** Only with `--crowd`, if its buyers do not queue. */
+  readonly spike: Spike | null;
   /** For the charts. The JSON leaves them out. */
   readonly seconds: readonly Second[];
 }
@@ -107,6 +117,8 @@ export function testResultOf(plan: Plan, recorded: Attempt | undefined): TestRes
     conditions: isMeasured ? conditionsOf(plan, cell.settings, attempt) : [],
     steps,
     rehearsal: attempt.rehearsal ?? null,
+    // A search is many spikes.
+    spike: load.findsLimit ? null : (attempt.spike ?? null),
     seconds,
   };
   return { verdict: verdictOf(facts, attempt), ...facts };

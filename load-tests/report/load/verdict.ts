@@ -7,6 +7,7 @@ import { hasFigures, limitOf } from '../../engine/statistics/load-figures.ts';
 import { faultLabel, formatNumber, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { faultCosts, otherPauses } from './fault-cost.ts';
 import { foundPaceSentences, rehearsalSentences } from './rehearsal.ts';
+import { hallSentence, waitSentences } from './spike.ts';
 import type { TestResult } from './test-result.ts';
 
 type Facts = Omit<TestResult, 'verdict'>;
@@ -47,13 +48,15 @@ export function problemsOf({ verdict, shop, violations }: Attempt): string[] {
 export function verdictOf(facts: Facts, attempt: Attempt): string[] {
   const why = attempt.why?.split('\n')[0] ?? '';
   if (!hasFigures(attempt)) return ['The load test could not run.', why];
-  const { rehearsal, problems, disturbances, thresholds, steps, failures } = facts;
+  const { rehearsal, spike, problems, disturbances, thresholds, steps, failures } = facts;
   const search = [...limitSentences(facts), ...(rehearsal?.foundPace ? foundPaceSentences(rehearsal.foundPace) : [])];
   const isAnswered = search.length > 0 && ['passed', 'missed-threshold'].includes(facts.outcome);
   const answer = isAnswered ? search.shift() : answerOf(facts, attempt);
   const [main] = failures.filter(({ buyers }) => buyers > 0).sort((a, b) => b.buyers - a.buyers);
   return [
-    [answer, faultSentence(attempt), buyerSentence(facts)].filter(Boolean).join(' '),
+    [answer, faultSentence(attempt), spike && hallSentence(facts, spike), buyerSentence(facts)]
+      .filter(Boolean)
+      .join(' '),
     ...(attempt.status === 'failed' ? [why] : []),
     ...problems,
     ...search,
@@ -62,6 +65,7 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
     ...faultRemarks(attempt),
     ...otherPauses(attempt),
     ...(rehearsal ? rehearsalSentences(facts, rehearsal) : []),
+    ...(spike ? waitSentences(facts, spike) : []),
     ...uncheckedIn([attempt]),
     ...disturbances,
   ];
@@ -84,7 +88,10 @@ function answerOf(facts: Facts, { fault }: Attempt): string {
     passed: wasJudged(facts) ? 'All limits were met.' : 'The check passed.',
     'missed-threshold': `${missed.length} of ${plural(thresholds.length, 'limit')} ${missed.length === 1 ? 'was' : 'were'} missed: ${listOf(missed, 'and')}.`,
     'failed-check': `The check failed${soldTwice}.`,
-    inconclusive: `The test is inconclusive. About its fault: ${fault?.noEffect}.`,
+    inconclusive:
+      fault?.noEffect === undefined
+        ? 'The test is inconclusive, because the generator could not send all buyers.'
+        : `The test is inconclusive. About its fault: ${fault.noEffect}.`,
     'no-result': 'The sale was measured, but could not be checked.',
     interrupted: 'The test was interrupted, and its orders were not checked.',
   }[outcome];
@@ -120,6 +127,7 @@ export function buyerSentence({ figures, orders, buyers, rehearsal }: Facts): st
     `${formatNumber(buyers.failed)} failed`,
     ...(isLossKnown || buyers.lost > 0 || buyers.unfinished + buyers.failed === 0 ? [were(buyers.lost, 'lost')] : []),
     ...(buyers.unfinished > 0 ? [were(buyers.unfinished, 'still waiting')] : []),
+    ...(buyers.notSent ? [were(buyers.notSent, 'not sent')] : []),
   ];
   return `${beginning}, ${listOf(counts, 'and')}.`;
 }

@@ -1,5 +1,6 @@
 import {
   buyersText,
+  isSpike,
   callerPath,
   commandLine,
   ExitCode,
@@ -69,7 +70,8 @@ function noteConditions(context: Context, plan: Plan): void {
       terminalLines([`This study runs these commands in ${service.folder}:`, ...commands, ...plan.notes].join('\n')),
     );
   }
-  for (const text of new Set(plan.cells.map(({ settings }) => buyersText(settings)))) context.note(text);
+  for (const text of new Set(plan.cells.map(({ settings }) => buyersText(settings, isSpike(settings)))))
+    context.note(text);
   const simulated = simulatedIn({ plan, attempts: [] });
   if (simulated !== null) context.note(`simulated: ${simulated}`);
 }

@@ -5,6 +5,7 @@ import { BankWait, MAX_BANK_WAIT_MS } from './bank-wait.ts';
 import { passChallenge } from './pass-challenge.ts';
 import { type ApiRequest, type ApiResponse, HttpClient, type NoResponse, type Transport } from './http-client.ts';
 import { Destination, OwnConnections } from './own-connections.ts';
+import { pauseWithin, withRetries } from './retries.ts';
 
 /** `reliable` is spared the random faults of the simulated provider. */
 const CARD_TOKENS = { good: 'tok_ok', declined: 'tok_declined', reliable: 'tok_reliable' } as const;
@@ -79,7 +80,7 @@ export class BookingApi {
    * Returns a client for one buyer. With `patienceMs`, it has connections of its own, which `destroy` closes, and waits
    * that long for each response. Without it, it shares the pool of this client, and must not be closed.
    */
-  forBuyer(patienceMs: number | undefined, onResponse = this.#options.onResponse): BookingApi {
+  forBuyer(patienceMs: (() => number) | undefined, onResponse = this.#options.onResponse): BookingApi {
     const client = patienceMs === undefined ? this.#client : new OwnConnections(this.#shop.destination, patienceMs);
     return new BookingApi(this.#shop, client, { operatorSecret: this.#options.operatorSecret, onResponse });
   }
@@ -120,14 +121,13 @@ export class BookingApi {
 
   /** Like `reserve`, but waits for a slow bank, as the shop's page does. If the buyer gives up, the bank is still working. */
   async reserveAndWait(request: ReservationRequest): Promise<ApiResponse | NoResponse> {
-    const end = performance.now() + MAX_BANK_WAIT_MS;
     const bank = this.waitForBank();
-    for (;;) {
-      const response = await this.reserve(request);
-      const state = bank.observe(response);
-      if (state !== 'working' || performance.now() > end) return bank.undecided ?? bank.withBankTime(response);
-      await sleep(BANK_POLL_MS);
-    }
+    const last = await withRetries(
+      () => this.reserve(request),
+      (response) => (bank.observe(response) === 'working' ? BANK_POLL_MS : null),
+      pauseWithin(MAX_BANK_WAIT_MS, (ms) => sleep(ms, true)),
+    );
+    return bank.undecided ?? bank.withBankTime(last);
   }
 
   #order(request: ReservationRequest): Promise<ApiResponse | NoResponse> {

@@ -6,6 +6,7 @@ import type { Random } from '@seatlog/runtime';
 import { addressOf } from './booking-api.ts';
 import type { ApiRequest, ApiResponse, NoResponse, Transport } from './http-client.ts';
 import { type Destination, OwnConnections } from './own-connections.ts';
+import { isTransient, type Pause, pauseWithin, withRetries } from './retries.ts';
 import type { Site } from './site.ts';
 
 /** The shop gives no place to a client that looks like a crawler. */
@@ -25,8 +26,7 @@ export interface BrowserOptions {
   readonly random: Random;
   /** How long a response may take. */
   readonly patienceMs: number;
-  /** Resolves with false if the fan must stop. */
-  readonly pause: (ms: number) => Promise<boolean>;
+  readonly pause: Pause;
 }
 
 export type ResponseListener = (step: FanStep, response: ApiResponse | NoResponse, request: ApiRequest) => void;
@@ -106,25 +106,23 @@ export class Browser implements Transport {
     return this.#shop.destroy();
   }
 
-  async #retry(connections: OwnConnections, step: FanStep, request: ApiRequest): Promise<ApiResponse | NoResponse> {
+  #retry(connections: OwnConnections, step: FanStep, request: ApiRequest): Promise<ApiResponse | NoResponse> {
     const { patienceMs, pause } = this.#options;
-    const end = performance.now() + RETRY_FACTOR * patienceMs;
     const isOpen = (): boolean => !this.#isClosed && (connections === this.#shop || connections === this.#map);
-    while (isOpen()) {
-      const isReused = connections.hasIdleConnection;
-      const response = await connections.send(request);
-      // A server may close an idle connection at any time, so browsers repeat such a request without showing an error.
-      if (response.status === null && (!isOpen() || (isReused && response.code !== 'ETIMEDOUT'))) continue;
-      this.#onResponse?.(step, response, request);
-      // The buyer repeats an order, because its journal needs each response.
-      if (step === 'order' || !isTransient(response)) return response;
-      const delayMs = this.retryDelayMs(response);
-      if (performance.now() + delayMs > end || !(await pause(delayMs))) return response;
-    }
-    return { status: null, body: {}, reason: 'the fan has left' };
+    const send = async (): Promise<ApiResponse | NoResponse> => {
+      while (isOpen()) {
+        const isReused = connections.hasIdleConnection;
+        const response = await connections.send(request);
+        // A server may close an idle connection at any time, so browsers repeat such a request without showing an error.
+        if (response.status === null && (!isOpen() || (isReused && response.code !== 'ETIMEDOUT'))) continue;
+        this.#onResponse?.(step, response, request);
+        return response;
+      }
+      return { status: null, body: {}, reason: 'the fan has left' };
+    };
+    // The buyer repeats an order, because its journal needs each response.
+    const delayOf = (response: ApiResponse | NoResponse): number | null =>
+      step !== 'order' && isOpen() && isTransient(response) ? this.retryDelayMs(response) : null;
+    return withRetries(send, delayOf, pauseWithin(RETRY_FACTOR * patienceMs, pause));
   }
-}
-
-function isTransient({ status }: ApiResponse | NoResponse): boolean {
-  return status === null || status >= 500 || status === 429;
 }

@@ -4,14 +4,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Journal, JournalEntry, ReservationOutcome } from '@seatlog/audit';
-import { backoffMs } from '@seatlog/runtime';
 import type { BookingApi, ReservationRequest } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
+import { isTransient, type Pause, pauseWithin, withRetries, retryDelayMs } from './retries.ts';
 import { retryTransient } from './wait-for-turn.ts';
 
 const BUYER_TIMEOUT_MS = 120_000;
-const MIN_BACKOFF_MS = 50;
-const MAX_BACKOFF_MS = 1_000;
+const MAX_POLL_MS = 1_000;
 
 const RETRIABLE_CODES = new Set([
   'IDEMPOTENCY_IN_FLIGHT',
@@ -60,9 +59,8 @@ export type PurchaseResult =
 export interface BuyerOptions {
   /** How long a request is retried, and an order is polled. Default: two minutes. */
   readonly patienceMs?: number;
-  /** Resolves with false if the buyer must stop. */
-  readonly pause?: (ms: number) => Promise<boolean>;
-  /** The pause before an order is repeated. By default it is at most a second, also if the shop asks for more. */
+  readonly pause?: Pause;
+  /** The pause before an order is repeated. By default it is the one that the shop asks for. */
   readonly retryDelayMs?: (response: ApiResponse | NoResponse) => number;
   /** Whether an order is also repeated after the error page of a proxy, as the shop's page does. */
   readonly retriesProxyErrors?: boolean;
@@ -74,7 +72,7 @@ export interface BuyerOptions {
 
 export class Buyer {
   readonly api: BookingApi;
-  readonly pause: (ms: number) => Promise<boolean>;
+  readonly pause: Pause;
   readonly #journal: Pick<Journal, 'write'> | null;
   readonly #options: BuyerOptions;
   readonly #patienceMs: number;
@@ -90,9 +88,8 @@ export class Buyer {
   }
 
   /** Returns a `pause` that gives up after `limitMs` from now. */
-  pauseFor(limitMs = this.#patienceMs): (ms: number) => Promise<boolean> {
-    const end = performance.now() + limitMs;
-    return async (ms) => performance.now() + ms < end && this.pause(ms);
+  pauseFor(limitMs = this.#patienceMs): Pause {
+    return pauseWithin(limitMs, this.pause);
   }
 
   retry(send: () => Promise<ApiResponse | NoResponse>): Promise<ApiResponse | NoResponse> {
@@ -106,45 +103,45 @@ export class Buyer {
     return this.order({ ...purchase, session: await session });
   }
 
-  async order(request: ReservationRequest): Promise<PurchaseResult> {
-    const pause = this.pauseFor();
+  async order(request: ReservationRequest, pause = this.pauseFor()): Promise<PurchaseResult> {
     const bank = this.api.waitForBank();
-    for (let attempt = 0; ; attempt += 1) {
+    const send = async (): Promise<{ response: ApiResponse | NoResponse; result: PurchaseResult }> => {
       const begin = performance.now();
       const response = await this.api.reserve(request);
       const result = interpretResponse(request, bank.withBankTime(response), performance.now());
       this.#journal?.write(reserveEntry(request, outcomeOf(result), Date.now()));
       if (result.type === 'accepted') this.#options.acceptMs?.record(performance.now() - begin);
+      return { response, result };
+    };
+    const delayOf = ({ response, result }: Awaited<ReturnType<typeof send>>, attempt: number): number | null => {
       const isFinal = result.type === 'accepted' || (result.type === 'refused' && !this.#isRetriable(result));
-      const stops = bank.observe(response) === 'given-up' || isFinal;
-      if (stops || !(await pause(this.#options.retryDelayMs?.(response) ?? retryPauseMs(attempt, response))))
-        return bank.undecided && result.type === 'refused' ? { ...result, isUndecided: true } : result;
-    }
+      if (bank.observe(response) === 'given-up' || isFinal) return null;
+      return this.#options.retryDelayMs?.(response) ?? pauseAfter(response, attempt);
+    };
+    const { result } = await withRetries(send, delayOf, pause);
+    return bank.undecided && result.type === 'refused' ? { ...result, isUndecided: true } : result;
   }
 
   /** Polls the status until `isDone` returns true or the time is over. Returns the last status. */
   async follow(order: Order, isDone: (status: string) => boolean = isTerminal): Promise<string> {
-    const pause = this.pauseFor();
     let status = 'PENDING';
-    for (let attempt = 0; ; attempt += 1) {
-      const response = await this.api.status(order.statusUrl);
+    const delayOf = (response: ApiResponse | NoResponse, attempt: number): number | null => {
       if (response.status === 200) status = textOf(response, 'status') ?? status;
-      if (isDone(status) || !(await pause(retryPauseMs(attempt, response)))) break;
-    }
+      return isDone(status) ? null : pauseAfter(response, attempt);
+    };
+    await withRetries(() => this.api.status(order.statusUrl), delayOf, this.pauseFor());
     if (status === 'CONFIRMED') this.#options.confirmMs?.record(performance.now() - order.acceptedAt);
     this.#journal?.write({ ...entryOf(order), request: 'status', status });
     return status;
   }
 
   async cancel(order: Order): Promise<boolean> {
-    const pause = this.pauseFor();
-    for (let attempt = 0; ; attempt += 1) {
+    const send = async (): Promise<ApiResponse | NoResponse> => {
       const response = await this.api.cancel(order.token);
-      const accepted = response.status === 202;
-      this.#journal?.write({ ...entryOf(order), request: 'cancel', accepted });
-      const isFinal = response.status !== null && response.status < 500 && response.status !== 429;
-      if (isFinal || !(await pause(retryPauseMs(attempt, response)))) return accepted;
-    }
+      this.#journal?.write({ ...entryOf(order), request: 'cancel', accepted: response.status === 202 });
+      return response;
+    };
+    return (await withRetries(send, delayIfTransient, this.pauseFor())).status === 202;
   }
 
   #isRetriable({ code, status }: { readonly code: string; readonly status: number }): boolean {
@@ -156,18 +153,12 @@ export class Buyer {
 
 /** Retries until the API responds. Throws after `BUYER_TIMEOUT_MS`, and at once for a response that no retry changes. */
 export async function createSession(api: BookingApi): Promise<string> {
-  const end = performance.now() + BUYER_TIMEOUT_MS;
-  for (let attempt = 0; ; attempt += 1) {
-    const response = await api.createSession();
-    const session = response.status === 201 ? textOf(response, 'session') : undefined;
-    if (session !== undefined) return session;
-    if (response.status !== null && response.status < 500 && response.status !== 429)
-      throw new Error(
-        `There is no shop at this URL: POST /session returned status ${response.status}, and no session.`,
-      );
-    if (performance.now() > end) throw new Error(`Cannot create a session: ${JSON.stringify(response)}`);
-    await sleep(retryPauseMs(attempt, response));
-  }
+  const pause = pauseWithin(BUYER_TIMEOUT_MS, (ms) => sleep(ms, true));
+  const response = await withRetries(() => api.createSession(), delayIfTransient, pause);
+  const session = response.status === 201 ? textOf(response, 'session') : undefined;
+  if (session !== undefined) return session;
+  if (isTransient(response)) throw new Error(`Cannot create a session: ${JSON.stringify(response)}`);
+  throw new Error(`There is no shop at this URL: POST /session returned status ${response.status}, and no session.`);
 }
 
 /** The audit derives order ids from it. */
@@ -267,8 +258,13 @@ function textOf(response: ApiResponse, field: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
-function retryPauseMs(attempt: number, response: ApiResponse | NoResponse): number {
-  const requestedMs = response.status === null ? null : (response.body['nextPollMs'] ?? response.retryAfterMs);
-  if (typeof requestedMs === 'number') return Math.min(requestedMs, MAX_BACKOFF_MS);
-  return backoffMs(attempt, MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+function delayIfTransient(response: ApiResponse | NoResponse, attempt: number): number | null {
+  return isTransient(response) ? retryDelayMs(response, attempt) : null;
+}
+
+function pauseAfter(response: ApiResponse | NoResponse, attempt: number): number {
+  const { nextPollMs, code } = response.body;
+  if (typeof nextPollMs === 'number') return Math.min(nextPollMs, MAX_POLL_MS);
+  // That limit asks for a long wait, although it ends as soon as one of the holds does.
+  return code === 'HOLD_LIMIT_REACHED' ? MAX_POLL_MS : retryDelayMs(response, attempt);
 }

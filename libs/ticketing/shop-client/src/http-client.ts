@@ -1,6 +1,7 @@
 /** Sends requests to one origin. Returns network errors as `NoResponse` instead of throwing, and never retries. */
 import { type Dispatcher, Pool } from 'undici';
 import type { ParsedResponse } from './response-parser.ts';
+import { parseRetryAfter } from './retries.ts';
 
 /** Longer than any deadline of the API, so no response can arrive later. */
 const RESPONSE_TIMEOUT_MS = 15_000;
@@ -142,11 +143,10 @@ export function apiResponse(
     'server-timing': timing,
     location,
   } = headers as Record<string, string | string[] | undefined>;
-  const seconds = Number(retryAfter ?? Number.NaN);
   return {
     status,
     body: parseBody(body),
-    retryAfterMs: Number.isFinite(seconds) ? seconds * 1000 : null,
+    retryAfterMs: retryAfter === undefined ? null : parseRetryAfter(retryAfter),
     location: status >= 300 && status < 400 ? location?.toString() : undefined,
     timing: timing?.toString(),
     tookMs: performance.now() - sentAt,

@@ -73,11 +73,11 @@ export class Destination {
 
 export class OwnConnections implements Transport {
   readonly #destination: Destination;
-  readonly #patienceMs: number;
+  readonly #patienceMs: number | (() => number);
   readonly #connections: Connection[] = [];
 
   /** A request fails with `ETIMEDOUT` if its response is not complete after `patienceMs`, including the time to connect. */
-  constructor(destination: Destination, patienceMs: number) {
+  constructor(destination: Destination, patienceMs: number | (() => number)) {
     this.#destination = destination;
     this.#patienceMs = patienceMs;
   }
@@ -93,8 +93,9 @@ export class OwnConnections implements Transport {
     const found = this.#connections[index];
     const connection = found?.state === 'idle' ? found : new Connection(this.#destination);
     this.#connections[index < 0 ? this.#connections.length : index] = connection;
+    const patienceMs = typeof this.#patienceMs === 'number' ? this.#patienceMs : this.#patienceMs();
     // A buyer who asks the shop to wait has that much more patience.
-    return connection.send(request, sentAt, this.#patienceMs + (request.headers?.['prefer'] ? TURN_WAIT_MS : 0));
+    return connection.send(request, sentAt, patienceMs + (request.headers?.['prefer'] ? TURN_WAIT_MS : 0));
   }
 
   destroy(): Promise<void> {

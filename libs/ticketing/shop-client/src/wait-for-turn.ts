@@ -11,15 +11,13 @@ import {
 } from '@seatlog/contracts/queue-progress';
 import type { BookingApi } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
-
-const DEFAULT_RETRY_MS = 1000;
+import { type Pause, withRetries, retryDelayMs } from './retries.ts';
 
 export interface QueueVisit {
   readonly api: BookingApi;
   readonly eventId: string;
   readonly session: string;
-  /** Resolves with false if the buyer gives up. */
-  readonly pause: (ms: number) => Promise<boolean>;
+  readonly pause: Pause;
   /** Returns the share by which the next poll comes early. */
   readonly jitter?: () => number;
   /** A request that waits for the turn would block a connection that other buyers share. */
@@ -28,17 +26,17 @@ export interface QueueVisit {
 }
 
 /** Repeats a request after failures that the pages retry without showing an error. Returns the last response. */
-export async function retryTransient(
+export function retryTransient(
   send: () => Promise<ApiResponse | NoResponse>,
-  pause: QueueVisit['pause'],
+  pause: Pause,
 ): Promise<ApiResponse | NoResponse> {
-  for (;;) {
-    const response = await send();
-    const isFinal = response.status !== null && response.status !== 503;
-    if (isFinal && response.body['code'] !== 'IDEMPOTENCY_IN_FLIGHT') return response;
-    const delayMs = (response.status === null ? null : response.retryAfterMs) ?? DEFAULT_RETRY_MS;
-    if (!(await pause(delayMs))) return response;
-  }
+  const isRetried = ({ status, body }: ApiResponse | NoResponse): boolean =>
+    status === null || status === 503 || body['code'] === 'IDEMPOTENCY_IN_FLIGHT';
+  return withRetries(
+    send,
+    (response, attempt) => (isRetried(response) ? retryDelayMs(response, attempt) : null),
+    pause,
+  );
 }
 
 /** Returns null after an error, or if the buyer gives up. */

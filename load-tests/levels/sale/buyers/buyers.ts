@@ -19,8 +19,12 @@ import type { SeatsOnSale } from '../venue.ts';
 import type { FansResult } from './fans.ts';
 import type { GeneratorJob, GeneratorPorts } from './generator.ts';
 import { profiles } from './profiles.ts';
+import type { SeatOrders } from './seat-orders.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import type { GaveUp, Tally } from './tally.ts';
+
+/** A request of a spike waits for its response until the patience of its buyer ends, and at least this long. */
+const MIN_RESPONSE_MS = 1000;
 
 export interface Visitor extends Arrival {
   readonly userId: string;
@@ -30,6 +34,8 @@ export interface Visitor extends Arrival {
 
 export interface Buyers {
   visit(visitor: Visitor): Promise<GaveUp | null>;
+  /** Whether the shop's seat list has a free seat at the end. Only buyers who read that list have it. */
+  hasFreeSeat?(): Promise<boolean>;
   /** Only fans have the others. This returns what has happened since its previous call. */
   endSecond?(): { readonly fans: SeriesPoint['fans']; readonly activity: FanActivity };
   dismiss?(): void;
@@ -51,12 +57,15 @@ export interface AcceptedOrder extends OrderTimes {
 export interface BuyersOptions extends GeneratorPorts {
   readonly job: GeneratorJob;
   readonly isWarmUp: boolean;
+  /** Whether the buyers who skip the page retry. */
+  readonly isSpike: boolean;
   readonly venue: SeatsOnSale;
   readonly eventId: string;
   readonly card: Card;
   readonly seed: number;
   /** By the index of the arrival. Empty for buyers who choose their seats in the shop. */
   readonly requests: readonly SeatRequest[];
+  readonly seatOrders: SeatOrders;
   /** Created in advance. Later buyers reuse them in the same order. */
   readonly sessions: readonly string[];
   /** Has the connections that all buyers share. */
@@ -88,23 +97,33 @@ export function countResponse(
   return options.tally.request(response, profiles[options.job.settings.profile].queues);
 }
 
+export interface Client {
+  readonly api: BookingApi;
+  lastFailure?: ApiResponse | NoResponse;
+}
+
 /** Gives each buyer a client whose responses are counted. `shop` returns why the buyer has failed, or null. */
 export function withClients(
   options: BuyersOptions,
-  shop: (api: BookingApi, visitor: Visitor) => Promise<string | null>,
+  shop: (client: Client, visitor: Visitor) => Promise<string | null>,
 ): Buyers {
   const { crowd, patience, profile } = options.job.settings;
   const mayLackSession = !profiles[profile].queues && options.sessions.length === 0;
   async function visit(visitor: Visitor): Promise<GaveUp | null> {
-    let lastFailure: ApiResponse | NoResponse | undefined;
-    const api = options.api.forBuyer(crowd === 'on' ? 1000 * patience : undefined, (response, request) => {
+    // Whole seconds, because Node.js keeps a list of timers for each duration.
+    const responseMs = (): number => {
+      const usedSeconds = options.isSpike ? Math.floor((options.clock.monotonic() - visitor.scheduledAt) / 1000) : 0;
+      return Math.max(MIN_RESPONSE_MS, 1000 * (patience - usedSeconds));
+    };
+    const api = options.api.forBuyer(crowd === 'on' ? responseMs : undefined, (response, request) => {
       // That is how a buyer without a session learns that this shop needs one.
       if (mayLackSession && response.body['code'] === 'SESSION_REQUIRED') return;
-      if (countResponse(options, response, request)) lastFailure = response;
+      if (countResponse(options, response, request)) client.lastFailure = response;
     });
-    const why = await shop(api, visitor);
+    const client: Client = { api };
+    const why = await shop(client, visitor);
     if (crowd === 'on') void api.destroy();
-    return why === null ? null : { why, lastFailure };
+    return why === null ? null : { why, lastFailure: client.lastFailure };
   }
   return { visit };
 }

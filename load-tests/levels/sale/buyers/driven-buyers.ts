@@ -1,11 +1,11 @@
-/**
- * The buyers of a user's own service. Each orders one seat through the driver, and retries while it has patience. Those of
- * a crowd send a single request for a seat of their own, as in the shop.
- */
+/** The buyers of a user's own service. Each orders one seat through the driver, and retries while it has patience. */
 import { randomUUID } from 'node:crypto';
+import { GAVE_UP } from '@seatlog/shop-client';
 import type { Failed } from '../outcomes/failures.ts';
-import type { Buyers, BuyersOptions, Visitor } from './buyers.ts';
+import type { AcceptedOrder, Buyers, BuyersOptions, Visitor } from './buyers.ts';
 import type { DriverCalls } from './driver-calls.ts';
+import type { Claim } from './seat-claims.ts';
+import type { PlaceOrder } from './seat-orders.ts';
 import type { GaveUp } from './tally.ts';
 
 /** One of this many buyers competes for a seat, and another one repeats its request. */
@@ -22,28 +22,42 @@ function seatOwnerOf(index: number): number {
 }
 
 export function drivenBuyers(options: BuyersOptions, driver: DriverCalls): Buyers {
-  const { clock, now, job, requests, tally, onAccepted } = options;
-  const isCrowd = job.settings.crowd === 'on';
-  const onCall = (failure?: Failed): void => void tally.request(failure);
+  const { clock, now, job, requests, seatOrders, tally, onAccepted } = options;
   const patienceMs = 1000 * job.settings.patience;
   async function visit({ userId, index, scheduledAt }: Visitor): Promise<GaveUp | null> {
-    const seatIds = requests[isCrowd ? index : seatOwnerOf(index)]?.seatIds ?? [];
-    const request = { buyer: userId, seat: Number(seatIds[0]), key: randomUUID() };
-    const orderId = await driver.order(request, patienceMs, !isCrowd, onCall);
-    const tookMs = clock.monotonic() - scheduledAt;
-    if (orderId === null) {
-      tally.responded({ type: 'refused', code: 'SEAT_TAKEN' }, tookMs);
-      return null;
-    }
-    tally.responded({ type: typeof orderId === 'string' ? 'accepted' : 'unknown' }, tookMs);
-    if (typeof orderId !== 'string') return { why: orderId.problem, lastFailure: orderId };
-    const times = { orderedAt: now() - tookMs, acceptedAt: now() };
-    const order = { orderId, userId, ...times, seatIds, statusUrl: '', idempotencyKey: request.key };
-    onAccepted(order);
-    if (isCrowd || index % SPECIAL_EVERY !== 2) return null;
+    let lastFailure: Failed | undefined;
+    let gaveUp: GaveUp | null = null;
+    let accepted: { readonly request: Claim; readonly order: AcceptedOrder } | undefined;
+    const onCall = (failure?: Failed): void => {
+      tally.request(failure);
+      lastFailure = failure ?? lastFailure;
+    };
+    const place: PlaceOrder = async (seatIds, _round, pause) => {
+      const request = { buyer: userId, seat: Number(seatIds[0]), key: randomUUID() };
+      const orderId = await driver.order(request, scheduledAt + patienceMs - clock.monotonic(), onCall, pause);
+      const tookMs = clock.monotonic() - scheduledAt;
+      if (orderId === null) {
+        tally.responded({ type: 'refused', code: 'SEAT_TAKEN' }, tookMs);
+        return 'taken';
+      }
+      tally.responded({ type: typeof orderId === 'string' ? 'accepted' : 'unknown' }, tookMs);
+      if (typeof orderId !== 'string') {
+        gaveUp = { why: orderId.problem, lastFailure };
+        return 'free';
+      }
+      const times = { orderedAt: now() - tookMs, acceptedAt: now() };
+      accepted = { request, order: { orderId, userId, ...times, seatIds, statusUrl: '', idempotencyKey: request.key } };
+      onAccepted(accepted.order);
+      return 'sold';
+    };
+    const wanted = requests[seatOwnerOf(index)]?.seatIds ?? [];
+    if (!(await seatOrders.place(scheduledAt, wanted, place))) return { why: GAVE_UP.seats, lastFailure };
+    if (accepted === undefined || index % SPECIAL_EVERY !== 2) return gaveUp;
     // This buyer acts as if the response had been lost, and so fails unless the repeated request gets an id.
-    const again = await driver.order(request, patienceMs, true, onCall);
-    if (typeof again === 'string' && again !== orderId) onAccepted({ ...order, orderId: again, isOfRepeat: true });
+    const { request, order } = accepted;
+    const again = await driver.order(request, patienceMs, onCall);
+    if (typeof again === 'string' && again !== order.orderId)
+      onAccepted({ ...order, orderId: again, isOfRepeat: true });
     return again === null || typeof again === 'string' ? null : { why: again.problem, lastFailure: again };
   }
   return { visit };

@@ -6,14 +6,15 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
-import { abortable, backoffMs, errorMessage } from '@seatlog/runtime';
+import { abortable, errorMessage } from '@seatlog/runtime';
+import { parseRetryAfter, type Pause, pauseWithin, retryDelayMs, withRetries } from '@seatlog/shop-client';
 import { type Failed, WRONG_REFUSALS } from '../outcomes/failures.ts';
-import type { Driver, DriverRequest, OrderStatus } from './driver.d.mts';
+import type { Driver, DriverError, DriverRequest, OrderStatus } from './driver.d.mts';
 import { DriverErrors } from './driver-errors.ts';
 import { type Claim, SeatClaims } from './seat-claims.ts';
 
 export const STATUS_TIMEOUT_MS = 10_000;
-const RETRY = { minMs: 250, maxMs: 1000 };
+const MIN_ORDER_TIMEOUT_MS = 1000;
 const STATUSES: readonly OrderStatus[] = ['PENDING', 'CONFIRMED', 'REJECTED'];
 const MAX_TEXT_LENGTH = 300;
 /** The test keeps all ids in memory. */
@@ -47,26 +48,29 @@ export class DriverCalls {
   async order(
     order: Claim,
     patienceMs: number,
-    retries = true,
     onCall?: (failure?: Failed) => void,
+    pause: Pause = pauseWithin(patienceMs, (ms) => sleep(ms, true)),
   ): Promise<string | null | Failed> {
     this.claims.asked(order);
     const giveUpAt = performance.now() + patienceMs;
-    for (let attempt = 0; ; attempt += 1) {
-      const timeoutMs = Math.max(RETRY.maxMs, giveUpAt - performance.now());
-      const send = (request: DriverRequest) => this.#driver.order({ ...request, ...order });
-      const call = await this.#call('order', timeoutMs, send, order.seat);
-      if ('value' in call) {
-        const result = this.#resultOf(order, idOf(call.value));
-        onCall?.(result === null || typeof result === 'string' ? undefined : result);
-        return result;
-      }
+    const send = async (): Promise<{ readonly value: unknown } | Failed> => {
+      const timeoutMs = Math.max(MIN_ORDER_TIMEOUT_MS, Math.ceil(giveUpAt - performance.now()));
+      const place = (request: DriverRequest) => this.#driver.order({ ...request, ...order });
+      const call = await this.#call('order', timeoutMs, place, order.seat);
+      if ('value' in call) return call;
       onCall?.(call);
       this.claims.failed(order);
-      const pauseMs = backoffMs(attempt, RETRY.minMs, RETRY.maxMs);
-      if (!retries || performance.now() + pauseMs >= giveUpAt) return call;
-      await sleep(pauseMs);
-    }
+      return call;
+    };
+    const last = await withRetries(
+      send,
+      (call, attempt) => ('value' in call ? null : retryDelayMs(call, attempt)),
+      pause,
+    );
+    if (!('value' in last)) return last;
+    const result = this.#resultOf(order, idOf(last.value));
+    onCall?.(result === null || typeof result === 'string' ? undefined : result);
+    return result;
   }
 
   async status(id: string): Promise<OrderStatus | Failed> {
@@ -107,7 +111,8 @@ export class DriverCalls {
       const cause = (error as Error | undefined)?.cause as NodeJS.ErrnoException | undefined;
       const text = `${errorMessage(error)}${cause?.code ? `: ${cause.message || cause.code}` : ''}`;
       const problem = `the driver's ${name}() threw "${text.replaceAll(/\s+/g, ' ').slice(0, MAX_TEXT_LENGTH)}"`;
-      return this.#errors.failureOf(problem, cause?.code, seat);
+      const retryAfterMs = parseRetryAfter((error as DriverError | undefined)?.retryAfter);
+      return { ...this.#errors.failureOf(problem, cause?.code, seat), retryAfterMs };
     }
   }
 }

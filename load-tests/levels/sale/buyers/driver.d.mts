@@ -9,6 +9,12 @@ export interface Driver {
   status(request: StatusRequest): Promise<OrderStatus>;
 }
 
+/** What `order` throws. Any other error will do too. */
+export interface DriverError extends Error {
+  /** The header `Retry-After` of the response. The buyer waits that long, and without it for at most a second. */
+  readonly retryAfter?: string | number | null | undefined;
+}
+
 export type OrderStatus = 'PENDING' | 'CONFIRMED' | 'REJECTED';
 
 export interface DriverRequest {

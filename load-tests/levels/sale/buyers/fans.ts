@@ -136,6 +136,7 @@ export class Fans implements Buyers {
     const ran = await fan.run();
     const end: VisitEnd = wasDismissed && ran.type === 'failed' ? { type: 'left' } : ran;
     countVisit(tally, fan.hasQueued, end.type);
+    if (end.type === 'sold-out') this.#countSoldOut(scheduledAt);
     if (end.type === 'bought') this.#countTickets(date, end.order.request.seatIds);
     return end.type === 'failed' ? { why: end.reason, lastFailure } : null;
   }
@@ -202,6 +203,12 @@ export class Fans implements Buyers {
     this.#activity.steps += 1;
     if (ms > INSTANT_SHARE * maxMs) this.#activity.delayedSteps += 1;
     if (ms > maxMs) this.#activity.slowSteps += 1;
+  }
+
+  /** The wait of a fan who came early begins with the sale. */
+  #countSoldOut(arrivedAt: number): void {
+    const sinceArrivalMs = this.#options.clock.monotonic() - arrivedAt;
+    this.#times.getOrInsert('soldOutTold', []).push(Math.min(sinceArrivalMs, performance.now() - this.#opensAt));
   }
 
   #take(seatIds: readonly string[], ms = performance.now() - this.#opensAt): void {

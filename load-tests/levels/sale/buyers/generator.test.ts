@@ -5,10 +5,16 @@ import { json } from 'node:stream/consumers';
 import { ManualClock } from '@seatlog/runtime/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defaultSettings } from '../../../engine/plan/settings.ts';
+import { sum } from '../../../engine/statistics/sum.ts';
 import { Generator, type GeneratorEvent, type GeneratorJob, type Phase } from './generator.ts';
 import { createVenue } from '../venue.ts';
 
-type Refusal = { readonly status: number; readonly code: string; readonly reason?: string };
+type Refusal = {
+  readonly status: number;
+  readonly code: string;
+  readonly reason?: string;
+  readonly retryAfter?: number;
+};
 type Reply = 'accept' | 'accept later' | 'hang up' | Refusal;
 
 interface Seen {
@@ -37,7 +43,10 @@ async function scriptedApi(replies: readonly Reply[]) {
       };
       const isRefusal = typeof reply === 'object';
       const respond = (): void => {
-        response.writeHead(isRefusal ? reply.status : 202, { 'content-type': 'application/json' });
+        response.writeHead(isRefusal ? reply.status : 202, {
+          'content-type': 'application/json',
+          ...(isRefusal && reply.retryAfter !== undefined && { 'retry-after': String(reply.retryAfter) }),
+        });
         response.end(JSON.stringify(isRefusal ? reply : accepted));
       };
       if (reply === 'accept later') held.push(respond);
@@ -62,14 +71,16 @@ async function startGenerator(
   {
     rate = 10,
     phase = 'measurement',
+    seats = 100,
+    withoutRetries,
     ...change
-  }: Partial<GeneratorJob['settings'] & { rate: number; phase: Phase }> = {},
+  }: Partial<GeneratorJob['settings'] & { rate: number; phase: Phase; seats: number; withoutRetries: boolean }> = {},
 ) {
   const clock = new ManualClock();
   const messages: GeneratorEvent[] = [];
-  const venues = { 'warm-up': createVenue('rehearsal', 100), measurement: createVenue('gala', 100) };
+  const venues = { 'warm-up': createVenue('rehearsal', 100), measurement: createVenue('gala', seats) };
   const sessions = change.crowd === 'on' ? 0 : 10;
-  const job = { settings: { ...defaultSettings, ...change }, bookingApiUrl, venues, sessions, seed: 7 };
+  const job = { settings: { ...defaultSettings, ...change }, bookingApiUrl, venues, sessions, seed: 7, withoutRetries };
   const generator = await Generator.prepare(job, {
     clock,
     timers: clock,
@@ -218,22 +229,74 @@ describe('the generator', () => {
 
   it('sends each buyer of a crowd on its own connection, and counts those who get no response', async () => {
     const { url, connections } = await scriptedApi(['accept', 'accept', 'hang up', 'accept later']);
-    const { clock, run, generator } = await startGenerator(url, { crowd: 'on', patience: 1, connections: 2 });
+    const { clock, run, generator } = await startGenerator(url, {
+      crowd: 'on',
+      patience: 1,
+      connections: 2,
+      withoutRetries: true,
+    });
     clock.advance(1000);
-    const { counts, figures, failures, toAnswer } = await run;
+    const { counts, figures, failures } = await run;
     expect([connections(), counts.started, counts.dropped, figures['heldBackBuyers']]).toEqual([10, 10, 0, 0]);
     expect(figures['noResponseBuyers']).toBe(10 - counts.acked);
-    expect([failures['TIMEOUT'], toAnswer.count]).toEqual([expect.any(Number), counts.acked]);
+    expect(failures['TIMEOUT']).toBeGreaterThan(0);
     expect(generator.journal).toHaveLength(10);
   });
 
   it('lets the buyers of a crowd create sessions once the shop asks for them', async () => {
     const { url } = await scriptedApi([{ status: 401, code: 'SESSION_REQUIRED' }, 'accept']);
     const { clock, run, generator } = await startGenerator(url, { crowd: 'on', rate: 1 });
-    clock.advance(1000);
+    await expect.poll(() => generator.journal).toHaveLength(2);
+    using _ticks = setInterval(() => clock.advance(1000), 20);
     const { counts, failures } = await run;
     expect([counts.acked, failures]).toEqual([1, {}]);
-    expect(generator.journal).toMatchObject([{ sessionId: 'id' }]);
+    expect(generator.journal).toMatchObject([{ outcome: { type: 'refused' } }, { sessionId: 'id' }]);
+  });
+
+  it('lets a buyer of a spike wait for Retry-After, repeat the key, and try another seat after a taken one', async () => {
+    const overloaded = { status: 503, code: 'OVERLOADED', retryAfter: 20 };
+    const { url, seen } = await scriptedApi([overloaded, { status: 409, code: 'SEAT_TAKEN' }, 'accept']);
+    const change = { crowd: 'on', rate: 1, patience: 60, mix: 'pairs=0' } as const;
+    const { clock, run, generator, messages } = await startGenerator(url, change);
+    await expect.poll(() => generator.journal).toHaveLength(1);
+    clock.advance(19_999);
+    await expect.poll(() => messages).toHaveLength(19);
+    expect(seen).toHaveLength(1);
+    clock.advance(1);
+    await expect.poll(() => generator.journal).toHaveLength(3);
+    using _ticks = setInterval(() => clock.advance(1000), 20);
+    expect(await run).toMatchObject({
+      counts: { acked: 1 },
+      failedBuyers: [],
+      fromSchedule: { max: expect.closeTo(20_000, -2) },
+      spike: { unsoldSeats: 99, buyersByRequests: { 3: 1 } },
+    });
+    expect(seen[1]).toEqual(seen[0]);
+    expect(
+      [seen[2]?.key, seen[2]?.seats[0]].filter((one) => one === seen[0]?.key || one === seen[0]?.seats[0]),
+    ).toEqual([]);
+    expect(sum(messages.map((event) => (event.type === 'second' && event.point.retries) || 0))).toBe(2);
+  });
+
+  it('fails a buyer of a spike whose moment lies beyond the patience', async () => {
+    const { url, seen } = await scriptedApi([{ status: 503, code: 'OVERLOADED', retryAfter: 20 }]);
+    const { clock, run } = await startGenerator(url, { crowd: 'on', rate: 1, patience: 10 });
+    await expect.poll(() => seen).toHaveLength(1);
+    using _ticks = setInterval(() => clock.advance(1000), 20);
+    expect(await run).toMatchObject({ failedBuyers: [{ reason: 'OVERLOADED' }], figures: { requests: 1 } });
+  });
+
+  it.each([
+    ['every seat has an order', 'accept', 8],
+    ['a declined card has left a seat free', { status: 402, code: 'PAYMENT_DECLINED' }, 0],
+  ] as const)('knows whether the refused buyers found no free seat if %s', async (_, second, soldOutBuyers) => {
+    const { url, seen } = await scriptedApi(['accept', second, { status: 409, code: 'SEAT_TAKEN' }]);
+    const { clock, run } = await startGenerator(url, { seats: 2, mix: 'pairs=0', connections: 1 });
+    for (let arrival = 1; arrival <= 10; arrival += 1) {
+      await expect.poll(() => seen.length).toBe(arrival);
+      clock.advance(100);
+    }
+    expect((await run).figures).toMatchObject({ soldOutBuyers });
   });
 
   it('samples a few of the accepted orders', async () => {

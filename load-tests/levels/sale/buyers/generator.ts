@@ -11,14 +11,17 @@ import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts'
 import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import type { FanActivity } from '../../../engine/run-folder/rehearsal.ts';
+import type { SpikeLoad } from '../outcomes/spike.ts';
 import type { SeatsOnSale } from '../venue.ts';
 import { type AcceptedOrder, acceptedOrderOf, type Buyers, type BuyersOptions } from './buyers.ts';
 import { directBuyers } from './direct-buyers.ts';
 import { drivenBuyers } from './driven-buyers.ts';
 import { DriverCalls } from './driver-calls.ts';
 import { Fans, type FansResult } from './fans.ts';
-import { parseMix, profiles } from './profiles.ts';
+import { KnownSeats } from './known-seats.ts';
+import { isSpike, parseMix, profiles } from './profiles.ts';
 import { QueueBuyers } from './queue-buyers.ts';
+import { SeatOrders } from './seat-orders.ts';
 import { SeatRequests } from './seat-requests.ts';
 import { shoppers } from './shoppers.ts';
 import { Tally, type TallyResult, type TallySecond } from './tally.ts';
@@ -59,6 +62,8 @@ export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
   readonly clockOrigin?: number;
   /** Emits all accepted orders instead of samples of the measurement. */
   readonly reportsOrders?: boolean;
+  /** The buyers of a crowd leave after their first response. A benchmark compares such buyers with those who retry. */
+  readonly withoutRetries?: boolean | undefined;
 }
 
 export type GeneratorEvent =
@@ -87,6 +92,7 @@ export interface LoadResult extends TallyResult {
   readonly beganAt: number;
   readonly endedAt: number;
   readonly fans?: FansResult | undefined;
+  readonly spike?: SpikeLoad | undefined;
 }
 
 export class Generator {
@@ -96,6 +102,7 @@ export class Generator {
   readonly #ports: GeneratorPorts;
   readonly #api: BookingApi;
   readonly #requests: Readonly<Record<Phase, SeatRequests>>;
+  readonly #seats: Readonly<Record<Phase, KnownSeats>>;
   readonly #sessions: readonly string[];
   readonly #connectionLimit: number;
   readonly #stopped = Promise.withResolvers<void>();
@@ -145,6 +152,10 @@ export class Generator {
       'warm-up': new SeatRequests(venues['warm-up'].seatIds, behaviour, seed),
       measurement: new SeatRequests(venues.measurement.seatIds, behaviour, seed),
     };
+    this.#seats = {
+      'warm-up': new KnownSeats(venues['warm-up'].seatIds),
+      measurement: new KnownSeats(venues.measurement.seatIds),
+    };
   }
 
   /** Ends the current load early. */
@@ -187,6 +198,7 @@ export class Generator {
       schedule,
       maxInFlight: sharesConnections || buyers instanceof Fans ? schedule.count : this.#connectionLimit,
       ...(buyers instanceof Fans && { maxDelayMs: Infinity }),
+      ...(this.driver && !options.isSpike && { maxDelayMs: 1000 * settings.patience }),
       ...(settings.crowd === 'on' && { maxPerTurn: CONNECTIONS_PER_TURN }),
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: (arrival) => tally.dropped(buyerOf(arrival)),
@@ -198,7 +210,7 @@ export class Generator {
         const visitor = { ...arrival, userId: buyerOf(arrival).userId, number: this.#earlierBuyers + arrival.index };
         const gaveUp = await buyers.visit(visitor).catch(this.#mistake.reject);
         // A buyer whom an interruption has called off counts as still waiting, because the shop has not failed them.
-        if (this.#stoppedAt !== null && gaveUp && gaveUp.lastFailure === undefined) return;
+        if (this.#stoppedAt !== null && gaveUp && (options.isSpike || gaveUp.lastFailure === undefined)) return;
         tally.ended(buyerOf(arrival), gaveUp ?? null, clock.monotonic() - arrival.scheduledAt);
       },
     });
@@ -208,8 +220,8 @@ export class Generator {
     this.#buyers = buyers;
     this.#lastArrivalAt = beganAt + plannedSeconds * 1000;
     const running = arrivals.run();
-    const isShopping = (): boolean => shops === true && arrivals.inFlight > 0;
-    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, buyers);
+    const isShopping = (): boolean => (shops === true || options.isSpike) && arrivals.inFlight > 0;
+    const reporting = phase === 'measurement' && this.#reportSeconds(plannedSeconds, isShopping, buyers, options);
     await Promise.race([Promise.all([running, reporting]), this.#stopped.promise, this.#mistake.promise]);
     this.#reportOrders();
     tally.count('heldBackBuyers', arrivals.heldBack);
@@ -225,7 +237,19 @@ export class Generator {
       this.#acceptedAt - beganAt - (settings.profile === 'page' ? 2 * settings.think : 0),
     );
     const times = { seconds, sellingMs, beganAt, endedAt: now(), firstSecond, lastSecond: this.#reportedSeconds };
-    return { ...times, ...tally.result(), fans, connectionLimit: this.#connectionLimit };
+    tally.count('soldOutBuyers', options.seatOrders.soldOutBuyers);
+    const { figures, ...counted } = tally.result();
+    // Buyers who shop also find no seat while the last ones are in baskets, which may then be given back.
+    const mayAsk = figures['soldOutBuyers'] !== 0 && this.#stoppedAt === null;
+    const hasFreeSeat = Boolean(fans?.rehearsal.seats.free) || (mayAsk && (await buyers.hasFreeSeat?.()));
+    return {
+      ...times,
+      ...counted,
+      figures: hasFreeSeat ? { ...figures, soldOutBuyers: 0 } : figures,
+      fans,
+      ...(options.isSpike && { spike: { ...options.seatOrders.result(), toRefusal: tally.toRefusal.summary() } }),
+      connectionLimit: this.#connectionLimit,
+    };
   }
 
   #createBuyers(options: BuyersOptions, saleStartsAt: number | undefined): Buyers {
@@ -238,11 +262,13 @@ export class Generator {
   }
 
   #buyersOptions(phase: Phase, count: number, rate: number): BuyersOptions {
-    const { settings, venues, seed } = this.#job;
+    const { settings, venues, seed, withoutRetries } = this.#job;
+    const retries = isSpike(settings) && withoutRetries !== true;
     return {
       ...this.#ports,
       job: this.#job,
       isWarmUp: phase === 'warm-up',
+      isSpike: retries,
       venue: venues[phase],
       eventId: venues[phase].event.eventId,
       // The faults of the provider are meant for the measurement. In the warm-up, they would only keep it waiting.
@@ -250,6 +276,14 @@ export class Generator {
       seed: seed + this.#earlierBuyers,
       // Generated in advance, so that they use no CPU time during the measurement.
       requests: profiles[settings.profile].shops ? [] : this.#requests[phase].take(count, rate),
+      seatOrders: new SeatOrders({
+        ...this.#ports,
+        seats: this.#seats[phase],
+        patienceMs: 1000 * settings.patience,
+        triesOtherSeats: retries,
+        mayRejectLater: this.driver !== undefined,
+        isCalledOff: () => this.#stoppedAt !== null,
+      }),
       sessions: this.#sessions,
       api: this.#api,
       journal: { write: (entry) => void this.journal.push(entry) },
@@ -275,7 +309,12 @@ export class Generator {
     return this.#ports.now() - progressAt > patienceMs + 2 * settings.think;
   }
 
-  async #reportSeconds(seconds: number, isShopping: () => boolean, buyers: Buyers): Promise<void> {
+  async #reportSeconds(
+    seconds: number,
+    isShopping: () => boolean,
+    buyers: Buyers,
+    options: BuyersOptions,
+  ): Promise<void> {
     const { clock, timers, emit } = this.#ports;
     const beganAt = clock.monotonic();
     const areArriving = (second: number): boolean => second <= seconds && this.#dismissedAt === null;
@@ -285,7 +324,8 @@ export class Generator {
       this.#reportOrders();
       this.#reportedSeconds += 1;
       const { fans, activity } = buyers.endSecond?.() ?? {};
-      emit({ type: 'second', point: { ...this.#tally.endSecond(this.#reportedSeconds), fans }, activity });
+      const retries = options.isSpike ? options.seatOrders.endSecond() : undefined;
+      emit({ type: 'second', point: { ...this.#tally.endSecond(this.#reportedSeconds), fans, retries }, activity });
     }
   }
 

@@ -56,7 +56,7 @@ export function sellOutWarning(settings: Settings, buyers: number, freeSeats: nu
   const { shops, cancelling, abandoning } = profiles[settings.profile];
   const buying = shops ? 1 - leaving : (1 - cancelling) * (1 - abandoning) * (1 - popular) * (1 - declined);
   const wanted = Math.round(buyers * buying * (1 + pairs));
-  if (isMeantToSellOut(settings) || wanted <= freeSeats) return null;
+  if (isMeantToSellOut(settings) || isSpike(settings) || wanted <= freeSeats) return null;
   const free = `${freeSeats} ${freeSeats === 1 ? 'is' : 'are'} free`;
   return `! The hall will sell out: ${Math.ceil(buyers)} buyers want about ${wanted} seats, and ${free}. Use a larger hall or fewer buyers.`;
 }

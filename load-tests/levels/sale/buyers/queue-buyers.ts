@@ -49,7 +49,7 @@ export class QueueBuyers implements Buyers {
     this.#options = options;
     this.#seatMap = new SeatMap(options.api, options.eventId, new SeededRandom(options.seed));
     // The request of a buyer only determines the number of seats and the first card.
-    this.visit = withClients(options, async (api, { userId, index, number }) => {
+    this.visit = withClients(options, async ({ api }, { userId, index, number }) => {
       const request = options.requests[index] as SeatRequest;
       const buyer = await this.#arrive(api, userId);
       const end = buyer ? await this.#queueAndBuy(buyer, number % HABITS, request) : 'error';

@@ -12,8 +12,6 @@ export interface SeatRequest {
   readonly type: 'buy' | 'cancel' | 'abandon';
   readonly seatIds: readonly string[];
   readonly card: Card;
-  /** Earlier buyers have requested all seats. */
-  readonly isLate?: true;
 }
 
 /** Few, so that buyers compete for them. */
@@ -43,12 +41,10 @@ export class SeatRequests {
     const { cancelling, abandoning, declined } = this.#behaviour;
     const returned = new Map<number, readonly string[]>();
     return Array.from({ length: count }, (_, index) => {
-      const earlierLateBuyers = this.#lateBuyers;
       const seatIds = returned.get(index) ?? this.#chooseSeats().toSorted();
       const type = this.#isChosen(abandoning) ? 'abandon' : this.#isChosen(cancelling) ? 'cancel' : 'buy';
       if (type !== 'buy') returned.set(index + Math.ceil(rate * REBUY_SECONDS[type]), seatIds);
-      const request = { type, seatIds, card: this.#isChosen(declined) ? 'declined' : 'good' } as const;
-      return this.#lateBuyers > earlierLateBuyers ? { ...request, isLate: true } : request;
+      return { type, seatIds, card: this.#isChosen(declined) ? 'declined' : 'good' };
     });
   }
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { Buyer, type Habits, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
+import { Buyer, type Habits, type ListedRow, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
 import { eventIdsOf } from '../venue.ts';
 import { type Buyers, type BuyersOptions, withClients } from './buyers.ts';
 import { type Mix, parseMix } from './profiles.ts';
@@ -31,11 +31,16 @@ export function shoppers(options: BuyersOptions): Buyers {
   const random = new SeededRandom(seed);
   const seatMap = new SeatMap(options.api, eventId, new SeededRandom(seed + 1));
   const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
-  return withClients(options, async (api, { userId }) => {
+  const buyers = withClients(options, async ({ api }, { userId }) => {
     const buyer = new Buyer(api, journal, { patienceMs: PATIENCE_MS, pause });
     const visit = new Visit({ ...options, buyer, seatMap, userId, wish: wishOf(habits, random) });
     const end = await visit.run();
     countVisit(tally, visit.hasQueued, end.type);
     return end.type === 'failed' ? end.reason : null;
   });
+  async function hasFreeSeat(): Promise<boolean> {
+    const { body } = await options.api.forBuyer(undefined, () => undefined).seats(eventId);
+    return (body['rows'] as ListedRow[] | undefined)?.some(({ states }) => states.includes('.')) ?? false;
+  }
+  return { ...buyers, hasFreeSeat };
 }

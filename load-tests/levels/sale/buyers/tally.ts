@@ -1,6 +1,6 @@
 import { type ApiResponse, GAVE_UP, type NoResponse } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../../engine/generator/latency-histogram.ts';
-import type { Counts, Latency, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
+import type { Counts, SeriesPoint } from '../../../engine/run-folder/attempt.ts';
 import type { FailedBuyer, Visits } from '../outcomes/buyer-outcomes.ts';
 import type { OrderTimes } from '../outcomes/confirmations.ts';
 import { explain, type Failed, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../outcomes/failures.ts';
@@ -17,7 +17,10 @@ export interface GaveUp {
   readonly lastFailure: Ending | undefined;
 }
 
-export type TallySecond = Pick<SeriesPoint, 'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans'>;
+export type TallySecond = Pick<
+  SeriesPoint,
+  'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans' | 'retries'
+>;
 
 type Numbers = Readonly<Record<string, number>>;
 
@@ -26,8 +29,6 @@ export interface TallyResult extends Visits {
   /** The failed requests by reason. */
   readonly failures: Numbers;
   readonly figures: Numbers;
-  /** From the arrival until the buyer was accepted or refused. */
-  readonly toAnswer: Latency;
   readonly generatorDelayP99Ms: number;
 }
 
@@ -44,18 +45,18 @@ const codeOf = (ending: Ending, queues = false): string | null =>
 /** Counts the arrivals and responses of one period of load. */
 export class Tally {
   readonly counts = { offered: 0, started: 0, acked: 0, undecided: 0, dropped: 0 };
+  /** From the arrival, of the buyers who were turned away. */
+  readonly toRefusal = LatencyHistogram.empty();
   readonly #figures = new Map(['requests', 'noResponseBuyers', 'soldOutBuyers'].map((name) => [name, 0]));
   readonly #refused = new Map<string, number>();
   readonly #failures = new Map<string, number>();
   readonly #explanations = new Map<string, string>();
   readonly #fromSchedule = LatencyHistogram.empty();
-  readonly #toAnswer = LatencyHistogram.empty();
   readonly #generatorDelay = LatencyHistogram.empty();
   readonly #orders: OrderTimes[] = [];
   readonly #failedBuyers: FailedBuyer[] = [];
   /** The buyers who have an accepted order, and have not ended. */
   readonly #withOrder = new Set<string>();
-  #turnedAway = 0;
   readonly #ofSecond = { offered: 0, latency: LatencyHistogram.empty(), failures: new Map<string, number>() };
 
   due(delayMs: number): void {
@@ -66,7 +67,7 @@ export class Tally {
 
   dropped(buyer: Omit<FailedBuyer, 'reason'>): void {
     this.counts.dropped += 1;
-    this.#failedBuyers.push({ ...buyer, reason: this.#failed(NOT_SENT) });
+    this.#failedBuyers.push({ ...buyer, reason: NOT_SENT });
   }
 
   /** Call it for every request, including retries. Without a response, it has succeeded. Returns whether it has failed. */
@@ -98,10 +99,9 @@ export class Tally {
   /** Call it once for each buyer who has started. A failure has a reason of `GAVE_UP`, or else that of the last request. */
   ended(buyer: Omit<FailedBuyer, 'reason'>, gaveUp: GaveUp | null, tookMs: number): void {
     const hasOrder = this.#withOrder.delete(buyer.userId);
-    if (!lacksResponse(gaveUp?.lastFailure)) this.#toAnswer.record(tookMs);
     if (gaveUp !== null && (!OWN_REASONS.has(gaveUp.why) || gaveUp.lastFailure !== undefined))
       this.#failedBuyers.push({ ...buyer, reason: this.#reasonOfBuyer(gaveUp) });
-    else if (!hasOrder) this.#turnedAway += 1;
+    else if (!hasOrder) this.toRefusal.record(tookMs);
   }
 
   count(name: `${'noResponse' | 'heldBack' | 'queued' | 'left' | 'soldOut'}Buyers` | 'requests', count = 1): void {
@@ -128,9 +128,8 @@ export class Tally {
       figures: Object.fromEntries(this.#figures),
       orders: this.#orders,
       failedBuyers: this.#failedBuyers,
-      turnedAway: this.#turnedAway,
+      turnedAway: this.toRefusal.figures().count,
       fromSchedule: this.#fromSchedule.summary(),
-      toAnswer: this.#toAnswer.summary(),
       generatorDelayP99Ms: this.#generatorDelay.percentile(99),
     };
   }

@@ -4,7 +4,7 @@ import type { Failure, Latency, Measurement } from '../../../engine/run-folder/a
 import type { BuyerCounts, TicketPoint } from '../../../engine/run-folder/sale-facts.ts';
 import { NEVER_MS } from '../../../engine/statistics/numbers.ts';
 import { type Decisions, measureConfirmations, type OrderTimes, type Period, secondOf } from './confirmations.ts';
-import { listFailures, REJECTED } from './failures.ts';
+import { GENERATOR_LIMIT, listFailures, NOT_SENT, REJECTED } from './failures.ts';
 
 const MAX_GAPS = 10;
 
@@ -51,7 +51,12 @@ type Buyer = { readonly at: number } & (
 export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
   const served = visits.orders.filter(({ orderId }) => !ending.decisions.get(orderId)?.isSeatTaken);
   const turnedAway = visits.turnedAway + visits.orders.length - served.length;
-  const all = buyersOf({ ...visits, orders: served }, ending);
+  // The limits of the generator are no failures of the shop.
+  const failedBuyers = visits.failedBuyers.filter(({ reason }) => reason !== NOT_SENT && reason !== GENERATOR_LIMIT);
+  const all = buyersOf({ ...visits, orders: served, failedBuyers }, ending);
+  const withOrder = new Set(served.map(({ userId }) => userId));
+  const isWithoutOrder = ({ userId }: FailedBuyer): boolean => !withOrder.has(userId);
+  const notSent = visits.failedBuyers.filter(isWithoutOrder).length - failedBuyers.filter(isWithoutOrder).length;
   const count = (outcome: Buyer['outcome']): number => all.filter((buyer) => buyer.outcome === outcome).length;
   const [ticket, failed, lost] = [count('ticket'), count('failed'), count('lost')];
   const buyers = {
@@ -59,7 +64,8 @@ export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
     turnedAway,
     failed,
     lost,
-    unfinished: visits.counts.offered - ticket - turnedAway - failed - lost,
+    unfinished: visits.counts.offered - ticket - turnedAway - failed - lost - notSent,
+    ...(notSent > 0 && { notSent }),
   };
   const toTicket = LatencyHistogram.of(ticketTimesOf(all)).summary();
   const toConfirmation = withUnserved(toTicket, ticket, all.length - ticket);

@@ -30,6 +30,8 @@ export interface Failed {
   /** A clause about this very request. */
   readonly problem: string;
   readonly hasResponse: boolean;
+  /** What the service has asked for with `Retry-After`. */
+  readonly retryAfterMs?: number | null;
 }
 
 /** The cases in which a driver says that a seat is taken, and the test knows better. */
@@ -47,7 +49,6 @@ export const WRONG_REFUSALS = {
 
 /** `server` replaces the usual name of what the request was sent to. */
 const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
-  [NOT_SENT]: 'the buyer could not start on time',
   [REJECTED]: 'the shop accepted the order, and rejected it later',
   [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
   CONNECTION_REFUSED: `nothing listened at the address of ${server ?? 'the shop'}`,

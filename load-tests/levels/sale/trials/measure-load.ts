@@ -4,6 +4,7 @@ import type { Latency, Measurement } from '../../../engine/run-folder/attempt.ts
 import type { LoadResult } from '../buyers/generator.ts';
 import { type Ending, measureOutcomes, type Outcomes } from '../outcomes/buyer-outcomes.ts';
 import { listFailures } from '../outcomes/failures.ts';
+import { measureSpike } from '../outcomes/spike.ts';
 
 export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'> & Outcomes;
 
@@ -12,11 +13,21 @@ export function measureLoad(load: LoadResult, ending: Omit<Ending, 'beganAt' | '
   const outcomes = measureOutcomes(load, { ...ending, beganAt, sellingMs });
   // If a buyer got no response, only an audit of the stores knows this figure.
   const late = load.counts.undecided === 0 && { acceptedAfterLeaving: 0 };
+  const { spike, figures } = load.spike ? measureSpike(load.spike, load.orders, ending.decisions, beganAt) : {};
   return {
     ...outcomes,
+    ...(spike && { spike }),
     seconds,
     counts: { ...load.counts, delivered: ending.decisions.size },
-    figures: { sellingMs, connectionLimit, ...late, ...load.figures, ...load.fans?.figures, ...outcomes.figures },
+    figures: {
+      sellingMs,
+      connectionLimit,
+      ...late,
+      ...load.figures,
+      ...load.fans?.figures,
+      ...figures,
+      ...outcomes.figures,
+    },
     failures: listFailures(load.failures, load.explanations),
     generatorDelayP99Ms,
   };
@@ -50,7 +61,13 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     sellingMs: first.sellingMs + second.sellingMs,
     counts: { ...addNumbers({ ...first.counts, refused: 0 }, { ...second.counts, refused: 0 }), refused },
     fromSchedule: addLatencies(first.fromSchedule, second.fromSchedule),
-    toAnswer: addLatencies(first.toAnswer, second.toAnswer),
+    spike: first.spike &&
+      second.spike && {
+        seats: first.spike.seats + second.spike.seats,
+        unsoldSeats: first.spike.unsoldSeats + second.spike.unsoldSeats,
+        buyersByRequests: addNumbers(first.spike.buyersByRequests, second.spike.buyersByRequests),
+        toRefusal: addLatencies(first.spike.toRefusal, second.spike.toRefusal),
+      },
     generatorDelayP99Ms: Math.max(first.generatorDelayP99Ms, second.generatorDelayP99Ms),
     failures: addNumbers(first.failures, second.failures),
     explanations: { ...second.explanations, ...first.explanations },

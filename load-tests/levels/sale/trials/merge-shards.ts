@@ -152,6 +152,9 @@ function addSeries(shards: readonly ShardRun[], beganAt: number): SeriesPoint[] 
       offered: sum(same.map(({ offered }) => offered)),
       acked: sum(same.map(({ acked }) => acked)),
       failures: addNumbers(...same.map(({ failures = {} }) => failures)),
+      ...(same.some(({ retries }) => retries !== undefined) && {
+        retries: sum(same.map(({ retries = 0 }) => retries)),
+      }),
       delivered: sum(same.map(({ delivered }) => delivered)),
       ...{ isr: null, lag: max('lag'), p50Ms: max('p50Ms'), p99Ms: max('p99Ms') },
     };

@@ -3,7 +3,7 @@ import type { Simulated } from '@seatlog/view-contracts';
 import type { LoadPlan, Threshold } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
 import { FAN_STEPS } from '../../../engine/run-folder/rehearsal.ts';
-import { parseMix, profiles } from '../buyers/profiles.ts';
+import { isSpike, parseMix, profiles } from '../buyers/profiles.ts';
 
 const MAX_FAILED_SHARE = 0.01;
 const MAX_TICKET_MS = 2000;
@@ -21,10 +21,13 @@ export function defaultLimits(settings: Settings, load: Partial<LoadPlan> = {}, 
     const steps = Object.entries(FAN_STEPS).map(([step, { maxMs }]) => atMost(`${step}P99Ms`, maxMs));
     return [...damage, some('acked'), atMost('failedBuyers', 0), atMost('errorFans', 0), ...steps];
   }
+  // The buyers of a spike are meant to wait, unless a search asks for the rate at which they need not.
+  const ticketMs = MAX_TICKET_MS + (isSpike(settings) && !load.findsLimit ? 1000 * settings.patience : 0);
   return [
     ...damage,
     atMost('failedBuyerShare', MAX_FAILED_SHARE),
-    atMost('confirmP99Ms', MAX_TICKET_MS + simulatedDelayMs(settings, simulated)),
+    atMost('confirmP99Ms', ticketMs + simulatedDelayMs(settings, simulated)),
+    ...(load.findsLimit ? [atMost('dropped', 0)] : []),
     // Behind a queue, orders are fast however many buyers come.
     ...(load.findsLimit && profiles[settings.profile].queues ? [atMost('queuedShare', MAX_QUEUED_SHARE)] : []),
   ];
