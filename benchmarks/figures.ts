@@ -4,7 +4,7 @@
  * Each run is saved in .cache/figures. Without names, the command measures the runs that are missing, so it continues after
  * an interruption. Named figures are measured again. Each table names the commit of its runs, and stays as it is
  * until it is measured again. The sale has the shop's default settings, unless `--pace` sets a pace. `spike`
- * compares a crowd with the minimal sale.
+ * is the study of that name.
  *
  * `--mix` is passed to the fans of `seatlog load`, and `--max-warm-up` to the benchmark `kafka`. That benchmark warms
  * Kafka up until it stops improving. The README says so if the limit has ended the warm-up before that.

@@ -6,24 +6,16 @@ import { fillBlocks, headline, PAGES, tables } from './blocks.ts';
 import type { Result } from './measurements.ts';
 
 const resultOf = (...runs: Result['runs']): Result => ({ command: 'measure', runs });
-const RESPONSES = { ownP99Ms: 1000, ownUnserved: 0, peerP99Ms: 9600, peerUnserved: 4000 };
-const spike = (peerAccepted: number): Result =>
-  resultOf(
-    ...[300, 200, 250].map((ownAccepted) => ({
-      rate: 1000,
-      ownAccepted,
-      peerAccepted,
-      acceptedRatio: ownAccepted / peerAccepted,
-      ...RESPONSES,
-    })),
-  );
+const SOLD_OUT = { buyers: 10_000, seconds: 10, seats: 4000, unsoldSeats: 0, failedBuyers: 0, dropped: 0 };
+const spike = (...changes: Result['runs']): Result =>
+  resultOf(...[30_000, 20_000, 25_000].map((soldOutMs, index) => ({ ...SOLD_OUT, soldOutMs, ...changes[index] })));
 
 it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those without runs', ([file, blocks]) => {
   const page = readFileSync(path.join(repositoryRoot, file), 'utf8');
   for (const name of Object.keys(blocks)) expect(page).toContain(`<!-- figures: ${name} -->\n`);
   const withoutSpike = (text: string): string => text.replace(/<!-- figures: spike -->[^]*?<!-- end -->/, '');
-  const filled = fillBlocks(page, blocks, { spike: spike(500) });
-  expect(filled).toMatch(/250 (orders|\(200–300)/);
+  const filled = fillBlocks(page, blocks, { spike: spike() });
+  expect(filled).toMatch(/25 (s|\(20–30)/);
   expect(withoutSpike(filled)).toBe(withoutSpike(page));
 });
 
@@ -31,7 +23,7 @@ it('keeps the figures of the README within six lines', () => {
   const readme = readFileSync(path.join(repositoryRoot, 'README.md'), 'utf8');
   const page = fillBlocks(readme, PAGES['README.md'] ?? {}, {
     sale: resultOf({}),
-    spike: spike(500),
+    spike: spike(),
     kafka: resultOf({ 'consume isWarm': 0 }),
   });
   const [section = ''] = /(?<=^## Figures\n)[^]*?(?=^## )/m.exec(page) ?? [];
@@ -40,25 +32,17 @@ it('keeps the figures of the README within six lines', () => {
   expect(lines.length).toBeLessThanOrEqual(6);
 });
 
-it('says what happens to the buyers of the shop and of the minimal sale', () => {
-  expect(headline({ spike: spike(500) })).toMatch(
-    /250 orders per second\W+or \W+0\.50 times\W+as many as the minimal sale, and responds to every buyer\./,
+it('publishes the buyers, the seats, the median time until sold out, and the failures of a spike', () => {
+  expect(headline({ spike: spike() })).toBe(
+    '**A spike.** 10,000 buyers who retry arrive within 10 s for 4,000 seats. The hall is **sold out after 25 s**, and no buyer fails.',
   );
-  const table = tables({ spike: spike(500) });
-  expect(table).toContain('| 250 (200–300) | 500 |');
-  expect(table).toContain('| 0.50 (0.40–0.60) |');
-  expect(table).toContain('| 1.0 | 9.6 |');
-  expect(table).toContain('| 0 | 4,000 |');
+  expect(headline({ spike: spike({ failedBuyers: 7 }, { failedBuyers: 9 }) })).toContain('and 7 buyers fail.');
+  expect(tables({ spike: spike({ dropped: 40 }) })).toContain('could not send | 0 (0–40) |');
 });
 
-it('does not say that every buyer has a response if one run left some without', () => {
-  const runs = [5000, 0, 0].map((ownUnserved) => ({ ...spike(500).runs[0], ownUnserved }));
-  expect(headline({ spike: resultOf(...runs) })).toContain('responds to every buyer in most runs');
-});
-
-it('publishes the medians of a spike', () => {
-  const runs = [700, 1300, 800].map((ownAccepted) => ({ ...spike(500).runs[0], ownAccepted }));
-  expect(headline({ spike: resultOf(...runs) })).toContain('800 orders per second');
+it('does not hide a single run in which buyers failed or seats stayed unsold', () => {
+  expect(headline({ spike: spike({ failedBuyers: 5000 }) })).toContain('no buyer fails in most runs');
+  expect(headline({ spike: spike({ unsoldSeats: 12, soldOutMs: undefined }) })).toContain('12 of them stay unsold');
 });
 
 it('says that a Kafka that has not warmed up favours Seatlog', () => {

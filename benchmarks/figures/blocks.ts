@@ -62,14 +62,17 @@ function saleSentences(sale: Result): string {
 99 % of the buyers have their tickets within ${typical(sale, 'payToTicketP99Ms', seconds)} s of pressing Pay.`;
 }
 
+/** A median of the runs that sold out would hide the others. */
 function spikeSentences(spike: Result): string {
-  return `**A spike.** Of ${typical(spike, 'rate')} buyers per second, the shop accepts **${typical(spike, 'ownAccepted')} orders per second**, or **${typical(spike, 'acceptedRatio', ratio)} times** as many as the minimal sale, and ${whoIsServed(valuesOf(spike, 'ownUnserved'))}.`;
-}
-
-function whoIsServed(unservedByRun: readonly number[]): string {
-  const unserved = median(unservedByRun);
-  if (unserved > 0) return `leaves ${thousands(unserved)} buyers without a response`;
-  return unservedByRun.some((count) => count > 0) ? 'responds to every buyer in most runs' : 'responds to every buyer';
+  const unsold = Math.max(...valuesOf(spike, 'unsoldSeats'));
+  const end =
+    unsold === 0
+      ? `The hall is **sold out after ${typical(spike, 'soldOutMs', wholeSeconds)} s**`
+      : `Up to **${thousands(unsold)} of them stay unsold**`;
+  const failed = Math.round(median(valuesOf(spike, 'failedBuyers')));
+  const who = failed === 0 ? 'no buyer fails' : `${thousands(failed)} ${failed === 1 ? 'buyer fails' : 'buyers fail'}`;
+  const inMost = failed === 0 && valuesOf(spike, 'failedBuyers').some(Boolean) ? ' in most runs' : '';
+  return `**A spike.** ${typical(spike, 'buyers')} buyers who retry arrive within ${typical(spike, 'seconds')} s for ${typical(spike, 'seats')} seats. ${end}, and ${who}${inMost}.`;
 }
 
 function kafkaSentences(kafka: Result): string {
@@ -95,22 +98,19 @@ function saleBlock(sale: Result): string {
 }
 
 function spikeBlock(spike: Result): string {
-  const row = (label: string, name: string, format?: Format): Row => [
-    label,
-    figure(spike, `own${name}`, format),
-    figure(spike, `peer${name}`, format),
-  ];
-  const table = withMethod(spike, [
-    [`${figure(spike, 'rate')} buyers per second`, 'the shop', 'the minimal sale'],
-    row('accepted orders per second', 'Accepted'),
-    ["times the minimal sale's in the same round", figure(spike, 'acceptedRatio', ratio), ''],
-    row('p99 until a buyer is accepted or refused, s', 'P99Ms', seconds),
-    row('buyers without a response', 'Unserved'),
+  const row = (label: string, name: string, format?: Format): Row => [label, figure(spike, name, format)];
+  return withMethod(spike, [
+    ['', 'one broker'],
+    row('buyers', 'buyers'),
+    row('seats', 'seats'),
+    row('sold out after, s', 'soldOutMs', wholeSeconds),
+    row('unsold seats', 'unsoldSeats'),
+    row('buyers who failed', 'failedBuyers'),
+    row('buyers whom the generator could not send', 'dropped'),
+    row('median wait for a ticket, s', 'confirmP50Ms', seconds),
+    row('median wait of the others, s', 'turnedAwayP50Ms', seconds),
+    row('requests per buyer', 'requestsPerBuyer', ratio),
   ]);
-  return `One generator sends such crowds to the shop and to the [minimal sale](../examples/minimal-sale/README.md)
-alternately. Both use the same three brokers, PostgreSQL and Redis. A run ends when its payments are captured.
-
-${table}`;
 }
 
 function kafkaBlock(kafka: Result): string {

@@ -2,7 +2,6 @@
 import type { LoadResult } from '@seatlog/load-tests';
 import type { FollowersReport } from '../followers.ts';
 import type { KafkaRow } from '../kafka.ts';
-import type { CrowdsReport } from '../sale/crowds.ts';
 import { reportOf } from './commands.ts';
 
 export const FIGURE_NAMES = ['sale', 'spike', 'kafka', 'followers'] as const;
@@ -35,9 +34,7 @@ interface Measurement {
 }
 
 const SMALL_SALE = { fans: 50, seats: 50 };
-const CROWD_SECONDS = 10;
-/** More than the shop accepts on two fast cores, because a figure would otherwise only show the load. */
-const crowdRate = ({ isSmall }: Options): number => (isSmall ? 20 : 3000);
+const SMALL_SPIKE = '--rate 10 --seats 40';
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
 export const ARRIVAL_SECONDS = 60;
 
@@ -65,25 +62,15 @@ function sale(options: Options): Measurement {
   return { command, run: (count) => repeat(count, () => rehearse(command, seats)) };
 }
 
-/** The runs are rounds in which the same shop and the same minimal sale take turns. */
-function spike(options: Options): Measurement {
-  const rate = crowdRate(options);
-  const rates = Array.from({ length: options.runs }, () => rate).join();
-  const command = `npm run bench -- overload --crowd --rates ${rates} --seconds ${CROWD_SECONDS}`;
-  const run = (count: number): Iterable<Run> => {
-    const { shop, minimal } = reportOf(command) as CrowdsReport;
-    return shop.slice(0, count).map((own, round) => ({
-      rate,
-      ownAccepted: own.acceptedPerSecond,
-      ownP99Ms: own.waitMs.p99,
-      ownUnserved: own.noResponse,
-      peerAccepted: minimal[round]?.acceptedPerSecond,
-      acceptedRatio: own.acceptedPerSecond / (minimal[round]?.acceptedPerSecond ?? Number.NaN),
-      peerP99Ms: minimal[round]?.waitMs.p99,
-      peerUnserved: minimal[round]?.noResponse,
-    }));
+function spike({ isSmall }: Options): Measurement {
+  const command = `seatlog load spike${isSmall ? ` ${SMALL_SPIKE}` : ''}`;
+  const measure = (): Run => {
+    const { figures, check, spike: hall } = reportOf(`${command} --json`) as LoadResult;
+    if (check !== 'full') throw new Error('The stores were not audited');
+    const seconds = (figures['buyers'] ?? 0) / (figures['offeredPerSecond'] ?? 1);
+    return { ...figures, seconds, seats: hall?.seats, unsoldSeats: hall?.unsoldSeats };
   };
-  return { command, run };
+  return { command, run: (count) => repeat(count, measure) };
 }
 
 /** The runs are rounds on the same two clusters, because Kafka needs minutes to warm up. */
