@@ -8,7 +8,10 @@ function nameOf(seat: number): string {
 }
 
 async function bodyOf(response: Response): Promise<{ id: string; status: OrderStatus }> {
-  if (!response.ok) throw new Error(`status ${response.status}: ${await response.text()}`);
+  if (!response.ok) {
+    const error = new Error(`status ${response.status}: ${await response.text()}`);
+    throw Object.assign(error, { retryAfter: response.headers.get('retry-after') });
+  }
   return (await response.json()) as { id: string; status: OrderStatus };
 }
 

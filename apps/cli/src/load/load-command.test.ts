@@ -139,7 +139,10 @@ it('a crowd orders single seats from the whole shop, without a warm-up', () => {
     ...crowd,
     ...{ patience: 3, web: 'on', provider: 'simulated' },
   });
-  expect(parse('--crowd --stages 5s:5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject(crowd);
+  expect(parse('--crowd --stages 5s:5 --target http://127.0.0.1:1').cells[0]?.settings).toMatchObject({
+    ...crowd,
+    patience: 60,
+  });
 });
 
 it('a list has one attempt for each value, and a list of acks has three brokers', () => {

@@ -25,7 +25,7 @@ Examples:
   seatlog load --target http://127.0.0.1:8080 --event midsummer-open-air --stages 5s:0-20,20s:20,5s:20-0 --threshold 'confirmP99Ms<2s'
   seatlog load --rate 200 --duration 20s --repeats 5 --name after && seatlog load compare before after
 
-Exit code: 0 passed, 1 a check failed, 2 no result or a fault without an effect, 99 a limit was missed, 130 interrupted.
+Exit code: 0 passed, 1 a check failed, 2 no result or an inconclusive one, 99 a limit was missed, 130 interrupted.
 OPERATOR_SECRET lifts the target's limits per address, and allows --pace. DATABASE_URL, REDIS_URL and BROKERS name its
 stores for the full audit. Without a target, only BROKERS applies, and the test refuses topics that exist there.`;
 

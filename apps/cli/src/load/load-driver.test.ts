@@ -52,6 +52,26 @@ it('L28 retries a failed request with its key', async () => {
   ]);
 });
 
+it('sends a spike for a small hall, whose buyers wait for the Retry-After of the service', async () => {
+  const busy = `const refusedAt = new Map();\n${DRIVER}`.replace(
+    'if (!orders.has(key))',
+    `if (!refusedAt.has(buyer)) {
+      refusedAt.set(buyer, performance.now());
+      throw Object.assign(new Error('status 503'), { retryAfter: '2' });
+    }
+    if (performance.now() - refusedAt.get(buyer) < 1500) throw new Error('too early');
+    if (!orders.has(key) && sold.has(seat)) return null;
+    if (!orders.has(key))`,
+  );
+  const { code, result } = await load(busy, `${TARGET}\ncrowd: true\nseats: 25`);
+  expect([code, result.failures]).toMatchObject([0, [{ requests: 40, buyers: 0 }]]);
+  expect(result).toMatchObject({
+    buyers: { ticket: 25, turnedAway: 15, failed: 0 },
+    spike: { seats: 25, unsoldSeats: 0 },
+    figures: { soldOutBuyers: 15, soldOutMs: expect.any(Number) },
+  });
+});
+
 it.each([
   ['sells a seat twice', 'sold.add(seat);', '', /4 seats were sold twice/],
   [
