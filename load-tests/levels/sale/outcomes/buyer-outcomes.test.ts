@@ -42,14 +42,25 @@ it('L8 each buyer has exactly one outcome, and each failed one a reason', () => 
   expect(buyerFailures.map(({ reason, count }) => `${count} ${reason}`).sort()).toEqual(['1 REJECTED', '1 TIMEOUT']);
 });
 
-it.each(['failed', 'lost'] as const)('L8 slow buyers who are %s instead improve no percentile', (fate) => {
-  const { figures, latencyMs } = measure((index) => (index < 90 ? 10 * (index + 1) : fate));
-  expect(figures).toMatchObject({
-    confirmP50Ms: expect.closeTo(500, 0),
-    confirmP95Ms: NEVER_MS,
-    confirmMaxMs: NEVER_MS,
-  });
-  expect(latencyMs.fromSchedule).toMatchObject({ p50: expect.closeTo(10, 0), p99: NEVER_MS });
+it.each(['failed', 'lost'] as const)(
+  'L8 slow buyers who are %s instead improve no percentile to the ticket',
+  (fate) => {
+    const { figures } = measure((index) => (index < 90 ? 10 * (index + 1) : fate));
+    expect(figures).toMatchObject({
+      confirmP50Ms: expect.closeTo(500, 0),
+      confirmP95Ms: NEVER_MS,
+      confirmMaxMs: NEVER_MS,
+    });
+  },
+);
+
+it.each([
+  ['failed', NEVER_MS],
+  ['lost', 10],
+  ['rejected', 10],
+] as const)('L8 with a tenth of the buyers %s, the p99 to the response is %d ms', (fate, ms) => {
+  const { latencyMs } = measure((index) => (index < 90 ? 50 : fate));
+  expect(latencyMs.fromSchedule).toMatchObject({ p50: expect.closeTo(10, 0), p99: expect.closeTo(ms, 0) });
 });
 
 it('with one failed buyer in a hundred, the p99 is the slowest ticket', () => {

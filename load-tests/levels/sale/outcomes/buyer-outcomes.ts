@@ -69,7 +69,10 @@ export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
   };
   const toTicket = LatencyHistogram.of(ticketTimesOf(all)).summary();
   const toConfirmation = withUnserved(toTicket, ticket, all.length - ticket);
-  const fromSchedule = withUnserved(visits.fromSchedule, all.length - failed - lost, failed + lost);
+  // An accepted order had its response, whatever became of it later.
+  const accepted = new Set(visits.orders.map(({ userId }) => userId));
+  const refused = failedBuyers.filter(({ userId }) => !accepted.has(userId)).length;
+  const fromSchedule = withUnserved(visits.fromSchedule, accepted.size, refused);
   const kept = visits.orders.filter(({ orderId }) => !ending.lostOrderIds?.has(orderId));
   const { figures, timeline } = measureConfirmations(kept, ending.decisions, ending);
   const { p50: confirmP50Ms, p95: confirmP95Ms, p99: confirmP99Ms, max: confirmMaxMs } = toConfirmation;
