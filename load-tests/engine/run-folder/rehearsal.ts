@@ -12,7 +12,7 @@ export const FAN_STEPS = {
   seatMap: { name: 'loading the seat map', maxMs: 2000 },
   basket: { name: 'holding seats', maxMs: 2000 },
   order: { name: 'paying', maxMs: 10_000 },
-  ticket: { name: 'getting the tickets', maxMs: 10_000 },
+  ticket: { name: 'waiting after the payment', maxMs: 10_000 },
 } as const satisfies Record<FanStep, unknown>;
 
 export const FAN_WAITS = ['firstScreen', 'turn', 'payToTicket', 'mail', 'soldOutTold'] as const satisfies (
