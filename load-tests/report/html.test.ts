@@ -39,9 +39,9 @@ it('L8 begins with the time to the ticket, whose file names each value, the limi
 });
 
 it.each([
-  ['p50Ms<100ms', 'p50 to the response', /below 100 ms.*1 worker ✗: 160 ms.*2 workers ✓: 80 ms/],
-  ['busiestPartitionShare<40%', 'Busiest partition share', /1 worker ✗: 60 %.*2 workers ✓: 30 %/],
-  ['confirmP50Ms<1s', 'p50 to the ticket', /1 worker ✗: never.*2 workers ✓: 500 ms/],
+  ['p50Ms<100ms', 'p50 to the response', /below 100 ms.*1 worker: 160 ms ✗.*2 workers: 80 ms ✓/],
+  ['busiestPartitionShare<40%', 'Busiest partition share', /1 worker: 60 % ✗.*2 workers: 30 % ✓/],
+  ['confirmP50Ms<1s', 'p50 to the ticket', /1 worker: never ✗.*2 workers: 500 ms ✓/],
 ])('L8 begins with the figure that decided, which is that of %s', (limit, title, text) => {
   const run = listOf([1, 2], (workers) => ({
     ...saleOf(workers),

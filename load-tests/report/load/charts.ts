@@ -37,6 +37,8 @@ const timeToTicket: Reader = ({ ticketP99Ms, longestTicketMs, longestMs }) =>
 
 interface Shown {
   readonly name: string;
+  /** Whether it met all limits. Only a value of a list has it. */
+  readonly mark?: string;
   readonly test: TestResult;
 }
 
@@ -46,7 +48,8 @@ function shownOf(result: LoadResult): Shown[] {
   if (comparison)
     return comparison.values.map((row) => ({
       test: shownTest(tests, row) ?? result,
-      name: `${row.label} ${row.met ? '✓' : '✗'}`,
+      name: row.label,
+      mark: row.met ? ' ✓' : ' ✗',
     }));
   return tests.length > 0
     ? tests.map((test) => ({ test, name: `test ${test.repeat}` }))
@@ -82,7 +85,7 @@ function limitChart(
 ): Content {
   const bars = shown.flatMap(({ name }, index) => {
     const one = limits[index];
-    const text = one && `${shown.length > 1 ? `${name}: ` : ''}${foundText(one)}`;
+    const text = one && `${shown.length > 1 ? `${name}: ` : ''}${foundText(one)} ${one.held ? '✓' : '✗'}`;
     return one && text ? { ...one, text, index } : [];
   });
   const required = [...new Set(bars.map(requirementText))].join(', or ');
@@ -105,7 +108,11 @@ function ticketChart(shown: readonly Shown[], scope: Scope, isList: boolean): Co
   const end = Math.max(0, ...shown.map(({ test }) => test.seconds.findLastIndex(hasFigure) + 1));
   if (end === 0) return null;
   const lines = shown.map(
-    ({ name, test }): Line => ({ name, seconds: test.seconds.slice(0, end), read: timeToTicket }),
+    ({ name, mark = '', test }): Line => ({
+      name: name + mark,
+      seconds: test.seconds.slice(0, end),
+      read: timeToTicket,
+    }),
   );
   const thresholds = shown.flatMap(({ test }) => test.thresholds.filter(({ name }) => TICKET_LIMIT.test(name)));
   const limits = [...Map.groupBy(thresholds, ({ name }) => name)].map(([name, same]) => {

@@ -40,7 +40,11 @@ const escaped = (text: string): string =>
 
 export const junitReport = (result: LoadResult): string => junitSuites([{ name: 'seatlog load', result }]);
 
-export function junitSuites(suites: readonly { readonly name: string; readonly result: LoadResult }[]): string {
+/** `title` names all suites together. */
+export function junitSuites(
+  suites: readonly { readonly name: string; readonly result: LoadResult }[],
+  title?: string,
+): string {
   const countsOf = (results: readonly LoadResult[]): string => {
     const cases = results.flatMap(casesOfRun);
     const failures = cases.filter(([, failure]) => failure !== null).length;
@@ -56,7 +60,7 @@ export function junitSuites(suites: readonly { readonly name: string; readonly r
     `    <system-out>${escaped(result.verdict.join(' '))}</system-out>`,
     '  </testsuite>',
   ]);
-  const counts = countsOf(suites.map(({ result }) => result));
+  const counts = `${countsOf(suites.map(({ result }) => result))}${title ? ` name="${escaped(title)}"` : ''}`;
   return ['<?xml version="1.0" encoding="UTF-8"?>', `<testsuites ${counts}>`, ...lines, '</testsuites>\n'].join('\n');
 }
 

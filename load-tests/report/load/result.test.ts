@@ -322,7 +322,7 @@ describe('a list', () => {
     expect(report).toMatch(
       /^.*\. p50 to the response \(must be below 100 ms\): 160 ms with acks=all, 10 ms with acks=1\./,
     );
-    expect(report).toMatch(/must be .* below 100 ms\n +acks=all .* ✗ 160 ms\n/);
+    expect(report).toMatch(/must be +below 100 ms .*\n +acks=all +✗ no +✗ 160 ms /);
   });
 
   it('has the phases and the delay of the provider in the terminal and in Markdown', async () => {

@@ -339,7 +339,9 @@ function rowSections(first: string, rows: readonly Row[]): Section[] {
 
 /** The first row has the limits. One that differs between the other rows is in their cells instead. */
 function limitTable(first: string, rows: readonly Row[]): Table {
-  const names = new Set(rows.flatMap(({ thresholds }) => thresholds.map(({ name }) => name)));
+  // The missed ones come first, because a phone shows only the first columns.
+  const all = rows.flatMap(({ thresholds }) => thresholds).sort((a, b) => Number(a.held) - Number(b.held));
+  const names = new Set(all.map(({ name }) => name));
   const columns = [...names].map((name) => {
     const limits = rows.map(({ thresholds }) => thresholds.filter((one) => one.name === name));
     const required = limits.map((own) => listOf(own.map(requirementText), 'and'));

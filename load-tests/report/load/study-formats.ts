@@ -14,7 +14,7 @@ import {
 } from '../text.ts';
 import { junitSuites, resultRows } from './data.ts';
 import { type LoadResult, loadResultOf } from './result.ts';
-import { markOfQuestion, markOfStudy, type QuestionResult, type StudyResult } from './study-result.ts';
+import { markOfQuestion, markOfStudy, type QuestionResult, type StudyResult, studyResultOf } from './study-result.ts';
 import { loadReport } from './sections.ts';
 
 const NOT_REACHED = 'The study has not reached this question.';
@@ -66,6 +66,8 @@ export function studyRows({ questions }: StudyResult): Record<string, unknown>[]
 }
 
 /** It takes the run, because a question that was not reached must be a failing suite too. */
-export function studyJunit({ plan, questions = [] }: StoredRun): string {
-  return junitSuites(questions.map((run) => ({ name: `${plan.name}: ${run.plan.name}`, result: loadResultOf(run) })));
+export function studyJunit(study: StoredRun): string {
+  const { plan, questions = [] } = study;
+  const suites = questions.map((run) => ({ name: `${plan.name}: ${run.plan.name}`, result: loadResultOf(run) }));
+  return junitSuites(suites, `${plan.name}: ${studyResultOf(study).verdict.join(' ')}`);
 }

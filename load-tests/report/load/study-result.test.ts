@@ -3,6 +3,7 @@ import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
 import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
 import { disturbed, syntheticList } from '../../engine/testing/synthetic-run.ts';
 import { renderReport, terminalReport } from '../render-report.ts';
+import { studyJunit } from './study-formats.ts';
 import { studyResultOf } from './study-result.ts';
 
 /** A question that lists the values of one setting, of which those in `slow` miss the limit. */
@@ -43,6 +44,7 @@ it.each<[Run[], string]>([
   expect(terminalReport(study)).toContain(`Will it hold?\n${answer}`);
   expect((await renderReport(study, 'md'))['report.md']).toContain(`# Will it hold?\n\n**${answer}`);
   expect(studyResultOf(study).verdict).toEqual([expect.stringContaining(answer.slice(2))]);
+  expect(studyJunit(study).split('\n')[1]?.replaceAll('&#34;', '"')).toContain(answer.slice(2));
 });
 
 it('gives no green badge to a question that some values have failed', async () => {
