@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { formatDateTime, formatMillisecond, formatMinute, formatMoney, formatSecond, formatTime } from './formats.ts';
 
 it.each([
@@ -14,8 +14,19 @@ it.each([
 it.each([formatMinute, formatTime, formatMillisecond, formatDateTime, formatSecond].map((format) => [format]))(
   "time format %# shows the venue's clock, and always names its zone",
   (format) => {
-    expect(format('2020-05-18T17:30:00Z', 'Europe/Berlin')).toMatch(/19:30\S* (CEST|GMT\+2)$/);
-    expect(format('2020-01-18T23:30:00Z', 'Europe/Berlin')).toMatch(/00:30\S* (CET|GMT\+1)$/);
+    expect(format('2020-05-18T17:30:00Z', 'Europe/Berlin')).toMatch(/19:30\S* CEST$/);
+    expect(format('2020-01-18T23:30:00Z', 'Europe/Berlin')).toMatch(/00:30\S* CET$/);
     expect(format(0)).toMatch(/\d [A-Z]{2}\S*$/);
   },
 );
+
+it.each(['en-US', 'en-AU', 'en-IN'])('names a zone in %s as the server does', async (language) => {
+  vi.stubGlobal('navigator', { languages: [language] });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  vi.resetModules();
+  const formats = await import('./formats.ts');
+  for (const format of [formats.formatStart, formats.formatMinute, formats.formatDateTime]) {
+    expect(format('2020-01-18T20:00:00Z', 'Europe/Berlin')).toMatch(/21:00 CET$/);
+    expect(format('2020-01-18T20:00:00Z', 'America/New_York')).toMatch(/15:00 GMT-5$/);
+  }
+});

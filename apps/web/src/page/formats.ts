@@ -40,16 +40,26 @@ export const spellMoney = (money: Money): string => formatAs('name', money);
 let numberFormat: Intl.NumberFormat | undefined;
 export const formatNumber = (value: number): string => (numberFormat ??= new Intl.NumberFormat(locale)).format(value);
 
+const zoneFormats = new Map<string | undefined, Intl.DateTimeFormat>();
+
+/** Zones have their British names, like in the texts that the server writes. In US English, `CET` would be `GMT+1`. */
+function zoneName(time: Date, timeZone: string | undefined): string {
+  const format = zoneFormats.get(timeZone) ?? new Intl.DateTimeFormat('en-GB', { timeZone, timeZoneName: 'short' });
+  zoneFormats.set(timeZone, format);
+  return format.formatToParts(time).find(({ type }) => type === 'timeZoneName')?.value ?? '';
+}
+
 const startFormats = new Map<string, readonly [day: Intl.DateTimeFormat, hour: Intl.DateTimeFormat]>();
 
 /** `Saturday 18 May 2030, 19:30 CEST`: the venue's time, wherever the visitor is. */
 export function formatStart(startsAt: string, timeZone = 'UTC'): string {
   const formats = startFormats.get(timeZone) ?? [
     new Intl.DateTimeFormat(locale, { timeZone, weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' }),
-    new Intl.DateTimeFormat(locale, { timeZone, hourCycle, hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }),
+    new Intl.DateTimeFormat(locale, { timeZone, hourCycle, hour: 'numeric', minute: '2-digit' }),
   ];
   startFormats.set(timeZone, formats);
-  return formats.map((format) => format.format(new Date(startsAt))).join(', ');
+  const start = new Date(startsAt);
+  return `${formats.map((format) => format.format(start)).join(', ')} ${zoneName(start, timeZone)}`;
 }
 
 /** Names the zone. Pass the venue's for the times of an event and its orders. Default: the visitor's. */
@@ -59,10 +69,10 @@ type TimeFormat = (time: number | string, timeZone?: string) => string;
 function timeFormat(options: Intl.DateTimeFormatOptions): TimeFormat {
   const formats = new Map<string | undefined, Intl.DateTimeFormat>();
   return (time, timeZone) => {
-    const clock = { timeZone, hourCycle, hour: '2-digit', minute: '2-digit', timeZoneName: 'short' } as const;
+    const clock = { timeZone, hourCycle, hour: '2-digit', minute: '2-digit' } as const;
     const format = formats.get(timeZone) ?? new Intl.DateTimeFormat(locale, { ...clock, ...options });
     formats.set(timeZone, format);
-    return format.format(new Date(time));
+    return `${format.format(new Date(time))} ${zoneName(new Date(time), timeZone)}`;
   };
 }
 
