@@ -1,4 +1,7 @@
-/** Finds places for the names of sections, where they cover no seat and no other text. Names keep their size. */
+/**
+ * Finds places for the names of sections, where they cover no other text. Names keep their size. They cover seats only on a
+ * small map that has no other room, because a section without a name seems to be a part of its neighbour.
+ */
 import {
   type Area,
   around,
@@ -28,6 +31,7 @@ export interface Heading extends Position, Wording {
   readonly bounds: Bounds;
   /** True if there is no room. The heading then appears only when it has the focus. */
   readonly isHidden: boolean;
+  readonly coversSeats?: boolean;
 }
 
 type Place = Position & { readonly turn: number };
@@ -37,6 +41,8 @@ const FONT = { fixed: 16, free: 13 };
 /** In pixels. Narrower sections show only their letter and price. */
 const MIN_WIDTH_OF_TITLE = 190;
 const SEAT_RADIUS = 9;
+/** In pixels. Seats that are closer together are too small to choose, so a name may cover them. */
+const MAX_COVERED_PITCH = 12;
 /** Halls with more sections have headings only where they are seen. */
 const MAX_HEADINGS = 100;
 
@@ -77,6 +83,15 @@ export function placeHeadings(
       const fits = ({ bounds }: Heading) => (section.heading === null ? isFree(bounds) : isClear(bounds));
       let heading: Heading | undefined;
       for (const wording of wordings) heading ??= optionsOf(wording).find(fits);
+      if (
+        heading === undefined &&
+        section.heading === null &&
+        wordings.length > 0 &&
+        scale * SEAT_PITCH < MAX_COVERED_PITCH
+      ) {
+        const onSeats = headingOnSeats(layout, section, scale);
+        if (onSeats !== undefined && isClear(onSeats.bounds)) heading = onSeats;
+      }
       if (heading !== undefined) taken.push(heading.bounds);
       const { bounds, label: name } = section;
       const hidden = {
@@ -152,18 +167,33 @@ function widthOf({ name, title, price }: Wording, size: number): number {
   return textWidth([name, title, price].filter((part) => part !== '').join(' '), size) + 4;
 }
 
+/** Returns the name in the middle of the section's own seats, unless it would reach beyond them. */
+function headingOnSeats(layout: HallLayout, section: LayoutSection, scale: number): Heading | undefined {
+  const wording = { name: section.letter || section.label, title: '', price: '' };
+  const width = widthOf(wording, FONT.free);
+  const halfWidth = width / 2 / scale;
+  const centre = centreOf(middleOf(layout, section, halfWidth));
+  const bounds = around(centre, halfWidth, 8 / scale);
+  if (!isInside(bounds, section.bounds)) return undefined;
+  return { ...wording, ...centre, section, turn: 0, width, bounds, isHidden: false, coversSeats: true };
+}
+
+/** In a curved section, the seats in the middle are not the outermost ones. */
+function middleOf(layout: HallLayout, section: LayoutSection, halfWidth: number): Bounds {
+  const { bounds } = section;
+  const { x } = centreOf(bounds);
+  const column = [...layout.seatsWithin({ ...bounds, left: x - halfWidth, right: x + halfWidth })]
+    .filter((seat) => layout.rowOf(seat).section === section)
+    .map((seat) => layout.positionOf(seat));
+  return column.length === 0 ? bounds : boundsOf(column);
+}
+
 /** From the best: in front of the section, behind it, and beside it. */
 function placesAround(layout: HallLayout, section: LayoutSection, halfWidth: number, halfHeight: number): Place[] {
   const { bounds } = section;
   const centre = centreOf(bounds);
   const gap = SEAT_RADIUS + 1.6 * halfHeight;
-  // In a curved section, the seats in the middle are not the outermost ones.
-  const column = [
-    ...layout.seatsWithin({ ...bounds, left: centre.x - halfWidth - gap, right: centre.x + halfWidth + gap }),
-  ]
-    .filter((seat) => layout.rowOf(seat).section === section)
-    .map((seat) => layout.positionOf(seat));
-  const { top, bottom } = column.length === 0 ? bounds : boundsOf(column);
+  const { top, bottom } = middleOf(layout, section, halfWidth + gap);
   const ends = [top - gap, bottom + gap].map((y) => ({ x: centre.x, y, turn: 0 }));
   if (layout.stage.y > centre.y) ends.reverse();
   const isTall = bounds.bottom - bounds.top > 2 * (bounds.right - bounds.left + SEAT_PITCH);

@@ -19,12 +19,13 @@ export function SectionNames({ headings, view, freeSeats, onOpen }: SectionNames
   const { scale, x, y } = view.value;
   return (
     <div class={styles['names']}>
-      {headings.value.map(({ section, name, title, price, turn, isHidden, ...at }) => (
+      {headings.value.map(({ section, name, title, price, turn, isHidden, coversSeats, ...at }) => (
         <button
           key={section.index}
           type="button"
           data-section={section.index}
           data-kind={isHidden ? 'hidden' : section.heading === null || section.isStanding ? 'free' : 'fixed'}
+          data-covers={coversSeats}
           style={`transform:translate(${at.x * scale + x}px,${at.y * scale + y}px) rotate(${turn}rad) translate(-50%,-50%)`}
           onClick={() => onOpen(section)}
         >
