@@ -59,7 +59,7 @@ describe('the first visit', { tags: 'chromium' }, () => {
   });
 
   it('loads a document, a script and a font for a whole purchase', async () => {
-    const shop = await startShop();
+    const shop = await startShop({ hasConsole: false });
     const page = await openPage('about:blank');
     const requests: Request[] = [];
     page.on('request', (request) => requests.push(request));

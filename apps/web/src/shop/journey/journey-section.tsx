@@ -1,14 +1,15 @@
 import { useSignal } from '@preact/signals';
 import type { Journey } from '@seatlog/contracts';
 import type { ComponentChildren } from 'preact';
+import { ErrorBoundary } from 'preact-iso/lazy';
 import { useEffect } from 'preact/hooks';
-import { simulatedText } from '../../page/simulated-text.ts';
 import { pause, sendRequest } from '../../page/http.ts';
+import { onDemand } from '../../page/on-demand.tsx';
 import { settings } from '../settings.ts';
-import { JourneyChart } from './journey-chart.tsx';
 import styles from './journey-section.module.css';
-import { toDiagram } from './journey-steps.ts';
-import { journeyTexts as texts } from './journey-texts.ts';
+
+/** Only a shop that links to its console shows it, so the buyers of other shops do not load it. */
+const JourneyFigure = onDemand(() => import('./journey-figure.tsx'));
 
 const POLL_MS = 250;
 /** Gives up on hops that are still missing. */
@@ -31,24 +32,19 @@ export function JourneySection({ orderId, isRefund, isEventCancelled, timing = '
   const query = timing === '' ? '' : `?timing=${encodeURIComponent(timing)}`;
   const path = `/api/journeys/${orderId}${isRefund ? '/refund' : ''}${query}`;
   const journey = useJourney(consoleUrl === null ? null : `${consoleUrl}${path}`);
-  const diagram = journey === null ? null : toDiagram(journey, isRefund, isEventCancelled);
   const [record] = journey?.seats ?? [];
-  const simulated = simulatedText(journey?.simulated);
   return (
     <section class={styles['story']}>
-      {diagram !== null && diagram.steps.length > 0 && (
-        <>
-          <header>
-            <h2>{texts.headline(diagram, isRefund)}</h2>
-            {diagram.respondedAt !== null && <small>{texts.waited(diagram.respondedAt)}</small>}
-            {simulated !== null && <small>{simulated}</small>}
-          </header>
-          <JourneyChart diagram={diagram} />
-        </>
-      )}
+      <ErrorBoundary>
+        {journey !== null && (
+          <JourneyFigure journey={journey} isRefund={isRefund} isEventCancelled={isEventCancelled} />
+        )}
+      </ErrorBoundary>
       <div class={styles['actions']}>
         {record !== undefined && (
-          <a href={`${consoleUrl}/topics/reservation-events/${record.partition}/at/${record.offset}`}>{texts.bytes}</a>
+          <a href={`${consoleUrl}/topics/reservation-events/${record.partition}/at/${record.offset}`}>
+            View the bytes of this record
+          </a>
         )}
         {children}
       </div>

@@ -84,5 +84,4 @@ export const journeyTexts = {
   waited: (respondedAt: number) => `You waited ${ms(respondedAt)} ms. The rest ran in the background.`,
   /** For screen readers: the bar of a step. */
   duration: (from: number, to: number) => `from ${ms(from)} to ${ms(to)} ms`,
-  bytes: 'View the bytes of this record',
 };
