@@ -1,7 +1,7 @@
 /** The seat map, the basket and the payment. */
 import { computed, signal, type Signal, useSignal } from '@preact/signals';
 import type { HallSnapshot, SeatingPlan, ShopSettings } from '@seatlog/contracts';
-import { performanceName } from '@seatlog/seating-plans';
+import { performanceName, type SeatWish } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { BasketPanel } from './basket/basket-panel.tsx';
@@ -177,6 +177,7 @@ function Seats({ hall, basket, openSection, view, focusedSeat, turnEndsAt, isOnS
     if (isOnSale) action();
   };
   const toggle = (seat: number) => whileOnSale(() => basket.toggle(seat));
+  const choice = useSignal<SeatWish>({ count: 2 });
   const hasMapFailed = useSignal(false);
   const replaceMap = useCallback(
     (error: unknown) => {
@@ -222,6 +223,7 @@ function Seats({ hall, basket, openSection, view, focusedSeat, turnEndsAt, isOnS
           basket={basket}
           view={view.value}
           isOnSale={isOnSale}
+          choice={choice}
           onView={show}
           onFind={(wish) => whileOnSale(() => basket.suggest(wish))}
         />

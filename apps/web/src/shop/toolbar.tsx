@@ -1,4 +1,4 @@
-import { useSignal } from '@preact/signals';
+import type { Signal } from '@preact/signals';
 import type { SeatWish } from '@seatlog/seating-plans';
 import type { Basket } from './basket/basket.ts';
 import type { Hall } from '../seat-map/hall.ts';
@@ -16,6 +16,8 @@ interface ToolbarProps {
   readonly basket: Basket;
   readonly view: HallView;
   readonly isOnSale: boolean;
+  /** The choice of seats to find. It is kept outside, because a phone hides the toolbar while a section is open. */
+  readonly choice: Signal<SeatWish>;
   readonly onView: (view: HallView) => void;
   readonly onFind: (wish: SeatWish) => void;
 }
@@ -23,7 +25,7 @@ interface ToolbarProps {
 /** Minimum number of seats of a hall whose counts need more space. */
 const LARGE_HALL = 1500;
 
-export function Toolbar({ hall, basket, view, isOnSale, onView, onFind }: ToolbarProps) {
+export function Toolbar({ hall, basket, view, isOnSale, choice, onView, onFind }: ToolbarProps) {
   return (
     <div class={styles['tools']} data-large={hall.plan.seats >= LARGE_HALL}>
       <div class="choice" role="group" aria-label={texts.view}>
@@ -35,7 +37,7 @@ export function Toolbar({ hall, basket, view, isOnSale, onView, onFind }: Toolba
         </button>
       </div>
       <LiveState hall={hall} />
-      <SeatFinder hall={hall} basket={basket} isOnSale={isOnSale} onFind={onFind} />
+      <SeatFinder hall={hall} basket={basket} isOnSale={isOnSale} choice={choice} onFind={onFind} />
     </div>
   );
 }
@@ -77,19 +79,17 @@ function LiveState({ hall }: { readonly hall: Hall }) {
   );
 }
 
-function SeatFinder({ hall, basket, isOnSale, onFind }: Omit<ToolbarProps, 'view' | 'onView'>) {
-  const count = useSignal(Math.min(2, basket.maxSeats));
-  const price = useSignal<number | undefined>(undefined);
+function SeatFinder({ hall, basket, isOnSale, choice, onFind }: Omit<ToolbarProps, 'view' | 'onView'>) {
   const seated = hall.layout.sections.filter(({ isStanding }) => !isStanding);
   const prices = hall.layout.prices.filter((each) => seated.some((section) => section.prices.includes(each)));
   if (seated.length === 0) return null;
   // A change of the event can lower its limit, or remove the chosen price.
   const wish = {
-    count: Math.min(count.value, basket.maxSeats),
-    price: prices.find((each) => each.price === price.value)?.price,
+    count: Math.min(choice.value.count, basket.maxSeats),
+    price: prices.find((each) => each.price === choice.value.price)?.price,
   };
   const step = (change: number) => {
-    count.value = Math.min(basket.maxSeats, Math.max(1, wish.count + change));
+    choice.value = { ...wish, count: Math.min(basket.maxSeats, Math.max(1, wish.count + change)) };
   };
   return (
     <form
@@ -104,7 +104,10 @@ function SeatFinder({ hall, basket, isOnSale, onFind }: Omit<ToolbarProps, 'view
       <select
         class="field small"
         aria-label={texts.price}
-        onChange={({ currentTarget: { value } }) => (price.value = value === '' ? undefined : Number(value))}
+        value={wish.price ?? ''}
+        onChange={({ currentTarget: { value } }) =>
+          (choice.value = { ...wish, price: value === '' ? undefined : Number(value) })
+        }
       >
         <option value="">{texts.anyPrice}</option>
         {prices.map(({ price: amount }) => (
