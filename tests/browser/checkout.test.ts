@@ -400,6 +400,13 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await page.waitForURL(challenge.challengeUrl);
     await page.goBack();
     await page.getByRole('link', { name: 'Continue to your bank' }).waitFor();
+    const json = { token: null, seats: [], challenges: ['o'] };
+    await page.route('**/basket', (route) => route.fulfill({ json }));
+    await page.getByRole('link', { name: 'My tickets' }).click();
+    await page.getByText(/^Your payment for .* is not finished yet/).waitFor();
+    await page.getByRole('link', { name: 'Continue the payment' }).click();
+    await page.getByRole('link', { name: 'Continue to your bank' }).waitFor();
+    await page.unroute('**/basket');
     outcome = new BookingError(402, 'PAYMENT_DECLINED', { reason: 'authentication_failed' }).problem;
     await page.reload();
     await page.getByText("Your bank could not confirm that it was you. You haven't been charged.").waitFor();

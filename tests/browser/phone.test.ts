@@ -1,4 +1,6 @@
 // @module-tag long
+import { DEMO_EVENTS_FOLDER, readEventFile } from '@seatlog/event-files';
+import { createSeatingPlan } from '@seatlog/seating-plans';
 import { BookingError, createPlan } from '@seatlog/web/testing';
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
@@ -120,7 +122,7 @@ describe('a phone', { tags: 'chromium' }, () => {
 
   it('W15: finds seats at a chosen price, and shows them in the list', async () => {
     const page = await openPage((await startShop()).url, smallest);
-    await page.getByLabel('Price').selectOption({ label: '€25' });
+    await page.getByLabel('Price', { exact: true }).selectOption({ label: '€25' });
     await page.getByRole('button', { name: 'Find seats' }).tap();
     await page.getByText('2 seats · €50').waitFor();
     await page.getByRole('button', { name: /Balcony/, expanded: true }).waitFor();
@@ -131,18 +133,23 @@ describe('a phone', { tags: 'chromium' }, () => {
   it.each([
     [320, 568, 1],
     [320, 568, 6],
-    [390, 664, 3],
-  ])('W15: shows the pay button on %i × %i pixels with %i seats', async (width, height, count) => {
-    const shop = await startShop({ plans: [createPlan('club', 2, 8, 6)] });
-    const page = await openPage(shop.url, { ...phone, viewport: { width, height } });
-    const seats = page.getByRole('checkbox');
-    expect(await isUncovered(seats.nth(5)), 'the first row').toBe(true);
-    for (let seat = 0; seat < count; seat += 1) await seats.nth(seat).tap();
-    await page.getByRole('button', { name: 'Pay', exact: true }).tap();
-    await expect.poll(() => isUncovered(page.getByRole('button', { name: /^Pay €/ }))).toBe(true);
-    await page.getByLabel('Email').focus();
-    await expect.poll(() => isUncovered(page.getByLabel('Email'))).toBe(true);
-  });
+    [320, 568, 3],
+    [390, 720, 6],
+  ])(
+    'W15: shows the pay button and the field for the address on %i × %i pixels with %i seats',
+    async (width, height, count) => {
+      const shop = await startShop({ plans: [createPlan('club', 2, 8, 6)] });
+      const page = await openPage(shop.url, { ...phone, viewport: { width, height } });
+      const seats = page.getByRole('checkbox');
+      expect(await isUncovered(seats.nth(5)), 'the first row').toBe(true);
+      for (let seat = 0; seat < count; seat += 1) await seats.nth(seat).tap();
+      await page.getByRole('button', { name: 'Pay', exact: true }).tap();
+      await expect.poll(() => isUncovered(page.getByRole('button', { name: /^Pay €/ }))).toBe(true);
+      const contact = [page.getByLabel('Email'), page.getByText('Without an email address')];
+      for (const part of [...contact, page.getByRole('button', { expanded: true, name: /seats? · / })])
+        expect(await isUncovered(part)).toBe(true);
+    },
+  );
 
   it('W15: shows a card that is incomplete or declined, which the pay button has covered', async () => {
     const shop = await startShop({ hasStripe: true, plans: [{ ...createPlan('club', 2, 8, 6), test: undefined }] });
@@ -151,7 +158,12 @@ describe('a phone', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Pay', exact: true }).tap();
     const card = page.getByLabel('Card number');
     const payFromTop = async () => {
-      await page.getByText('4 seats ·').evaluate((summary) => summary.scrollIntoView({ block: 'end' }));
+      // The pay button then stands directly below the contact fields.
+      await page.locator('[data-open]').evaluate((panel) => {
+        panel.scrollTop = 0;
+        const button = panel.querySelector('[type=submit]')!;
+        panel.scrollTop = button.getBoundingClientRect().bottom - panel.getBoundingClientRect().bottom;
+      });
       expect(await isUncovered(card)).toBe(false);
       // Playwright's own tap would scroll the button to its place in the form.
       const { x, y } = (await page.getByRole('button', { name: /^Pay €/ }).boundingBox())!;
@@ -175,6 +187,8 @@ describe('a phone', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Map' }).tap();
     await page.getByRole('button', { name: /^B Rear stalls 150 left/ }).waitFor();
     await expect.poll(() => problemsOf(page)).toEqual(none);
+    await page.getByLabel('Price', { exact: true }).selectOption({ label: '€25' });
+    await page.getByRole('button', { name: 'One seat more' }).tap();
     const map = await page.locator('canvas').first().boundingBox();
     if (map === null) throw new Error('There is no map');
     // The first tap opens the section, and chooses nothing.
@@ -185,6 +199,17 @@ describe('a phone', { tags: 'chromium' }, () => {
     await page.getByText('1 seat · €95').waitFor();
     await expect.poll(() => problemsOf(page)).toEqual(none);
     await page.getByRole('button', { name: 'Whole hall' }).tap();
-    await page.getByRole('button', { name: 'List' }).waitFor();
+    expect(await page.getByLabel('Price', { exact: true }).inputValue()).toBe('2500');
+    await page.getByRole('button', { name: 'Find seats' }).tap();
+    await page.getByText('3 seats · €75').waitFor();
+  });
+
+  it('names the large sections of a theatre on a map that has no room between them', async () => {
+    const { details, hall } = readEventFile(`${DEMO_EVENTS_FOLDER}/the-magic-flute.yaml`);
+    const plan = createSeatingPlan({ ...details, sections: hall.sections, revision: 1 }, hall);
+    const page = await openPage((await startShop({ plans: [plan] })).url, phone);
+    await page.getByRole('button', { name: 'Map' }).tap();
+    for (const name of [/^Stalls.*available$/, /^Dress circle.*available$/])
+      expect(await page.getByRole('button', { name }).getAttribute('data-kind')).toBe('free');
   });
 });

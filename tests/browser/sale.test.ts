@@ -208,6 +208,12 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await page.getByText('removed from your basket: A · row 1 · seat 2').first().waitFor();
     await page.getByRole('button', { name: 'One place more in Floor' }).dblclick();
     await page.getByText('Floor · standing').nth(1).waitFor();
+    const notice = page.getByRole('form', { name: 'Payment' }).getByRole('alert');
+    expect(await notice.count()).toBe(0);
+    await apply({ blocked: ['A/1/2'], startsAt: '2999-01-08 20:00' });
+    await notice.getByText(/This event has a new date: .*8 January 2999/).waitFor();
+    await page.reload();
+    await notice.getByText(/This event has a new date: .*8 January 2999/).waitFor();
     await page.getByRole('button', { name: 'Book for free' }).click();
     await page.getByRole('button', { name: 'Return single seats' }).click();
     for (const place of ['Floor, standing place 1', 'Floor, standing place 2']) {
@@ -223,6 +229,10 @@ describe('the shop with real services', { tags: 'chromium' }, () => {
     await page.getByText(/This event has a new date: .*3 February 2999.* Before: /).waitFor();
     await page.getByRole('link', { name: /^My tickets/ }).click();
     await page.getByText(/New date: .*3 February 2999/).waitFor();
+    expect(await page.getByText('New venue').count()).toBe(0);
+    await apply({ blocked: ['A/1/2'], startsAt: '2999-02-03 20:00', venue: { name: 'Blue Room' } });
+    await page.reload();
+    await page.getByText('New venue: Blue Room').waitFor();
   });
 
   it('W3: sells two seats to a visitor who only uses the keyboard', { tags: 'long' }, async () => {

@@ -102,7 +102,9 @@ export function BasketPanel({ hall, basket, payment, hasHolds, sale }: BasketPan
           </p>
         )}
       </section>
-      {seats.length > 0 && <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} />}
+      {seats.length > 0 && (
+        <PaymentForm hall={hall} basket={basket} payment={payment} amount={amount} isOpen={isOpen.value} />
+      )}
     </div>
   );
 }

@@ -12,6 +12,7 @@ import { findAlternative } from '../../seat-map/nearest-seat.ts';
 import { announce } from '../../page/announcer.tsx';
 import { noticeTexts as texts } from './notice-texts.ts';
 import { isRefusal, pause, type Failure } from '../../page/http.ts';
+import { type Schedule, scheduleOf } from '../schedule.ts';
 import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
@@ -56,6 +57,8 @@ export class Basket {
   readonly challenges: Signal<readonly string[]> = signal([]);
   /** The seats that the latest search for the best ones has chosen. */
   readonly found: Signal<readonly number[]> = signal([]);
+  /** The date and the venue for which the visitor has come. The event may have moved since. */
+  readonly schedule: Signal<Schedule>;
   readonly maxSeats: number;
   readonly currency: string;
   #isClosed = false;
@@ -79,6 +82,7 @@ export class Basket {
     const { layout } = options.hall;
     this.#options = options;
     this.maxSeats = layout.plan.maxSeatsPerOrder ?? DEFAULT_MAX_SEATS;
+    this.schedule = signal(scheduleOf(layout.plan));
     this.currency = layout.plan.currency;
     this.total = computed(() => this.seats.value.reduce((sum, seat) => sum + this.priceOf(seat), 0));
     effect(() => options.hall.setYours(this.seats.value));
@@ -114,6 +118,7 @@ export class Basket {
     const saved = readSavedBasket(hall.plan.eventId);
     if (saved !== null) {
       this.#token = saved.token;
+      if (saved.seatIds.length > 0 && saved.schedule !== undefined) this.schedule.value = saved.schedule;
       this.#held = this.#toSeats(saved.heldIds ?? (saved.token === undefined ? [] : saved.seatIds));
       this.#sent = this.#held;
       this.seats.value = this.#toSeats(saved.seatIds);
@@ -127,6 +132,7 @@ export class Basket {
   /** Shows the seats of the event's previous revision until `restore`, so that the payment form stays on the page. */
   continueFrom(previous: Basket): void {
     this.seats.value = this.#toSeats(previous.seatIds);
+    this.schedule.value = previous.schedule.peek();
   }
 
   /** Stops because the visitor has left the page. The seats stay held, and another instance can restore them. */
@@ -495,6 +501,7 @@ export class Basket {
       seatIds: this.seatIds,
       heldIds: this.#held.map((seat) => this.#options.hall.layout.seatIdOf(seat)),
       token: this.#token,
+      schedule: this.schedule.peek(),
     });
   }
 

@@ -8,6 +8,8 @@ import { pause, sendRequest, type Failure } from '../../page/http.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
 import { lastDigitsOf } from '../cards.ts';
 import { randomHex } from '../random.ts';
+import { notePayment } from '../tickets/open-payments.ts';
+import { eventOf } from '../tickets/ticket-refresh.ts';
 import { storeCard, storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { setDoubt } from './doubt.tsx';
@@ -69,6 +71,8 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   while (!payment.isClosed) {
     tabStorage.setItem(payment.storageKey, JSON.stringify(attempt));
     browserStorage.setItem(counterOf(attempt), String(countRequests(attempt) + 1));
+    // The tab may be closed before the response.
+    notePayment(layout.plan);
     const reply = await sendRequest<AcceptedReservation>(`/events/${eventId}/reservations`, {
       method: 'POST',
       body: attempt.request,
@@ -85,8 +89,9 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       rememberTicket(layout, reply.value.token, attempt.request, reply.timing);
       return onAccepted(reply.value.token);
     }
-    if (payment.isClosed) return;
     const { orderId, challengeUrl } = reply.problem ?? {};
+    if (orderId !== undefined) notePayment(layout.plan);
+    if (payment.isClosed) return;
     if (orderId !== undefined && challengeUrl !== undefined) {
       forget(payment);
       keepDetailsFor(attempt.request.seats);
@@ -139,13 +144,9 @@ function end(payment: Payment, { problem }: Failure, wasUnknown = false): void {
 
 /** `timing` is the header `Server-Timing` of the response. */
 function rememberTicket(layout: HallLayout, token: string, request: ReservationRequest, timing: string): void {
-  const { eventId, name, startsAt, timeZone } = layout.plan;
   storeTicket({
     token,
-    eventId,
-    eventName: name,
-    startsAt,
-    timeZone,
+    ...eventOf(layout.plan),
     seats: hallTexts.places(layout, request.seats),
     count: request.seats.length,
     buyer: request.userId,

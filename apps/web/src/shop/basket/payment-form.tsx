@@ -7,6 +7,7 @@ import type { Basket } from './basket.ts';
 import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
 import { beginOrder, ContactFields, enteredFields } from './contact-fields.tsx';
 import { DoubtNotice, hasDoubt } from './doubt.tsx';
+import { MoveNotice } from './move-notice.tsx';
 import { pay } from './payment-attempt.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
@@ -19,9 +20,14 @@ interface PaymentFormProps {
   readonly payment: Payment;
   /** Formatted total. */
   readonly amount: string;
+  /** Whether the sheet of a narrow screen is open. */
+  readonly isOpen: boolean;
 }
 
-export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps) {
+/** On such a screen, the pay button stays in view. */
+const HIGH_SCREEN = '(height >= 480px)';
+
+export function PaymentForm({ hall, basket, payment, amount, isOpen }: PaymentFormProps) {
   const form = useRef<HTMLFormElement>(null);
   const card = useRef<CardField>(null);
   const { stripe, challenges = false } = settings.value ?? {};
@@ -39,6 +45,16 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
   useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);
   const seats = basket.seats.value.join();
   useLayoutEffect(() => payment.forgetProblem(), [payment, seats]);
+
+  // Many seats push the contact fields out of view, and with them the pay button, which never covers them.
+  const decision = useRef<HTMLDivElement>(null);
+  const count = basket.seats.value.length;
+  const previousCount = useRef(0);
+  useLayoutEffect(() => {
+    // A buyer who removes seats is looking at their list.
+    if (count >= previousCount.current && matchMedia(HIGH_SCREEN).matches) revealPinned(decision.current);
+    previousCount.current = count;
+  }, [isOpen, count, hall]);
 
   // The pay button disappears while the outcome is unknown. Whatever scrolls after an outcome is a layout effect here, so
   // that it runs before the panel scrolls to the message. Other effects of two components have no fixed order.
@@ -80,43 +96,60 @@ export function PaymentForm({ hall, basket, payment, amount }: PaymentFormProps)
       </p>
       <ContactFields isRequired={requireContact} isDisabled={state.type !== 'ready'} invalidField={invalidField} />
 
-      {!isFree &&
-        (stripe === undefined || isTestEvent ? (
-          <TestCards
-            field={card}
-            hasChallenges={challenges}
-            isDisabled={state.type !== 'ready'}
-            describedBy={problem === null ? undefined : 'problem'}
-          />
-        ) : (
-          <StripeCard field={card} settings={stripe} total={total} />
-        ))}
-      <div class={styles['decision']}>
-        <SaleTerms hall={hall} isFree={isFree} />
-        {problem !== null && (
-          <p class="message alarm" id="problem" role="alert">
-            {texts.problem(problem, isHeld, isInDoubt)}
-          </p>
-        )}
-        {isInDoubt && <DoubtNotice />}
-        {state.type === 'waiting' ? (
-          <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
-        ) : (
-          <div class={styles['actions']}>
-            {/* Not disabled while sending, because the button has the focus. */}
-            <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
-              {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
-            </button>
-            {isHeld && basket.timer.extensionsLeft.value > 0 && (
-              <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
-                {texts.extend}
+      <div class={styles['belowContact']}>
+        {!isFree &&
+          (stripe === undefined || isTestEvent ? (
+            <TestCards
+              field={card}
+              hasChallenges={challenges}
+              isDisabled={state.type !== 'ready'}
+              describedBy={problem === null ? undefined : 'problem'}
+            />
+          ) : (
+            <StripeCard field={card} settings={stripe} total={total} />
+          ))}
+        <div ref={decision} class={styles['decision']}>
+          <MoveNotice hall={hall} from={basket.schedule.value} />
+          <SaleTerms hall={hall} isFree={isFree} />
+          {problem !== null && (
+            <p class="message alarm" id="problem" role="alert">
+              {texts.problem(problem, isHeld, isInDoubt)}
+            </p>
+          )}
+          {isInDoubt && <DoubtNotice />}
+          {state.type === 'waiting' ? (
+            <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
+          ) : (
+            <div class={styles['actions']}>
+              {/* Not disabled while sending, because the button has the focus. */}
+              <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
+                {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
               </button>
-            )}
-          </div>
-        )}
+              {isHeld && basket.timer.extensionsLeft.value > 0 && (
+                <button
+                  type="button"
+                  class="button large"
+                  aria-disabled={isSending}
+                  onClick={() => void basket.extend()}
+                >
+                  {texts.extend}
+                </button>
+              )}
+            </div>
+          )}
+        </div>
       </div>
     </form>
   );
+}
+
+/** Scrolls just far enough to show all of an element that is pinned to the bottom of the basket. */
+function revealPinned(element: HTMLElement | null): void {
+  if (element === null) return;
+  for (let parent = element.parentElement; parent?.closest('aside'); parent = parent.parentElement) {
+    const edge = parent.getBoundingClientRect().bottom - Number.parseFloat(getComputedStyle(parent).paddingBottom);
+    parent.scrollTop += Math.max(0, element.getBoundingClientRect().bottom - edge);
+  }
 }
 
 interface WaitingProps {

@@ -1,10 +1,13 @@
 /** What the browser remembers of a basket. The server owns it, but this copy lets a page say which seats have gone. */
 import { browserStorage, tabStorage } from '../../page/storage.ts';
+import type { Schedule } from '../schedule.ts';
 
 interface SavedBasket {
   readonly seatIds: readonly string[];
   readonly heldIds?: readonly string[];
   readonly token: string | undefined;
+  /** Of the event when the visitor came to choose these seats. */
+  readonly schedule?: Schedule;
 }
 
 const keyOf = (eventId: string): string => `seatlog.basket.${eventId}`;
@@ -15,7 +18,7 @@ export function readSavedBasket(eventId: string): SavedBasket | null {
   return JSON.parse(tabStorage.getItem(key) ?? browserStorage.getItem(key) ?? 'null') as SavedBasket | null;
 }
 
-export function saveBasket(eventId: string, basket: Required<SavedBasket>): void {
+export function saveBasket(eventId: string, basket: SavedBasket & { readonly heldIds: readonly string[] }): void {
   const key = keyOf(eventId);
   tabStorage.setItem(key, JSON.stringify(basket));
   if (basket.heldIds.length === 0) browserStorage.removeItem(key);

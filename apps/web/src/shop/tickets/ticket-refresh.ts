@@ -3,6 +3,7 @@ import type { EventSummary, ListedOrder, ReservationStatus, SeatingPlan } from '
 import type { HallLayout } from '@seatlog/seating-plans';
 import { sendRequest } from '../../page/http.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
+import { type Schedule, scheduleOf } from '../schedule.ts';
 import { hasEnded, remainingSeats } from './order.ts';
 import { saveTickets, storedCardOf, type StoredTicket, tickets, updateTicket } from './ticket-store.ts';
 import { ticketTexts } from './tickets-texts.ts';
@@ -12,7 +13,7 @@ const MAX_STATUS_READS = 20;
 /** `no-cookies` and `unavailable` say why the list may lack orders. */
 export type Listing = 'complete' | 'no-cookies' | 'unavailable';
 
-type StoredEvent = Pick<StoredTicket, 'eventId' | 'eventName' | 'startsAt' | 'timeZone'>;
+type StoredEvent = Pick<StoredTicket, 'eventId' | 'eventName'> & Schedule;
 
 /** Adds the orders of the session. `readsOthers` also asks for the status of the tickets that only this browser has. */
 export async function refreshTickets(readsOthers = false): Promise<Listing> {
@@ -41,8 +42,8 @@ async function refreshUnlisted(listed: readonly string[]): Promise<void> {
   }
 }
 
-export function eventOf({ eventId, name, startsAt, timeZone }: EventSummary | SeatingPlan): StoredEvent {
-  return { eventId, eventName: name, startsAt, timeZone };
+export function eventOf(event: EventSummary | SeatingPlan): StoredEvent {
+  return { eventId: event.eventId, eventName: event.name, ...scheduleOf(event) };
 }
 
 /** Without a plan, the codes name the seats. */
@@ -59,10 +60,10 @@ export function seatsOf(
 }
 
 function toTicket(order: ListedOrder, stored: StoredTicket | undefined): StoredTicket {
-  const { token, eventId, eventName, startsAt, timeZone, status } = order;
+  const { token, eventId, eventName, startsAt, timeZone, venue = stored?.venue, status } = order;
   const details = stored ?? { buyer: '', card: storedCardOf(order.orderId), timing: '', refundTiming: '' };
   const seats = { seats: placesOf(order), count: order.seats.length };
-  return { ...details, token, eventId, eventName, startsAt, timeZone, ...seats, ...flagsOf(status) };
+  return { ...details, token, eventId, eventName, startsAt, timeZone, venue, ...seats, ...flagsOf(status) };
 }
 
 export function flagsOf(status: ListedOrder['status']): Pick<StoredTicket, 'isCancelled' | 'isRejected'> {

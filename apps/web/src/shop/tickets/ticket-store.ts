@@ -4,20 +4,21 @@
  */
 import { signal } from '@preact/signals';
 import { browserStorage } from '../../page/storage.ts';
+import { moveBetween, type Schedule } from '../schedule.ts';
 
 const KEY = 'seatlog.tickets';
 const CARDS_KEY = 'seatlog.cards';
 const MAX_CARDS = 10;
 
-export interface StoredTicket {
+export interface StoredTicket extends Schedule {
   /** Grants access to the order. */
   readonly token: string;
   readonly eventId: string;
   readonly eventName: string;
-  readonly startsAt: string;
-  readonly timeZone?: string | undefined;
   /** This browser has known another start. */
   readonly hasNewDate?: boolean;
+  /** This browser has known another venue. */
+  readonly hasNewVenue?: boolean;
   /** Such as `A · row 4 · seats 18, 19`. */
   readonly seats: string;
   /** The number of those seats. A ticket of an earlier release has none, until it is refreshed. */
@@ -76,11 +77,10 @@ function load(): readonly StoredTicket[] {
 }
 
 export function saveTickets(changed: readonly StoredTicket[]): void {
-  const starts = new Map(tickets.peek().map(({ token, startsAt }) => [token, startsAt]));
-  tickets.value = changed.map((ticket) =>
-    Date.parse(starts.get(ticket.token) ?? ticket.startsAt) === Date.parse(ticket.startsAt)
-      ? ticket
-      : { ...ticket, hasNewDate: true },
-  );
+  const known = new Map(tickets.peek().map((ticket) => [ticket.token, ticket]));
+  tickets.value = changed.map((ticket) => {
+    const { hasNewDate, hasNewVenue } = moveBetween(known.get(ticket.token) ?? ticket, ticket);
+    return { ...ticket, ...(hasNewDate && { hasNewDate }), ...(hasNewVenue && { hasNewVenue }) };
+  });
   browserStorage.setItem(KEY, JSON.stringify(tickets.peek()));
 }

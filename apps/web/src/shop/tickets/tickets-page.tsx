@@ -4,11 +4,13 @@ import { useEffect } from 'preact/hooks';
 import { formatStart } from '../../page/formats.ts';
 import type { SeatingPlan } from '@seatlog/contracts';
 import { useLoaded } from '../../page/use-loaded.ts';
+import { hallTexts } from '../../seat-map/hall-texts.ts';
 import { GhostBar } from '../ghost-bar.tsx';
 import { settings } from '../settings.ts';
 import { TopBar } from '../top-bar.tsx';
 import { useTitle } from '../../page/use-title.ts';
 import { LostLink } from './lost-link.tsx';
+import { type OpenPayment, readOpenPayments } from './open-payments.ts';
 import { type Listing, refreshTickets } from './ticket-refresh.ts';
 import { tickets } from './ticket-store.ts';
 import styles from './tickets-page.module.css';
@@ -20,14 +22,15 @@ const REFRESH_MS = 5000;
 export function TicketsPage() {
   /** Null until the server has responded. */
   const listing = useSignal<Listing | null>(null);
+  const payments = useSignal<readonly OpenPayment[]>([]);
   useEffect(() => {
-    void refreshTickets(true).then((result) => (listing.value = result));
-    const refresh = async () => {
-      if (!document.hidden) listing.value = await refreshTickets();
+    const refresh = async (readsOthers: boolean) => {
+      [payments.value, listing.value] = await Promise.all([readOpenPayments(), refreshTickets(readsOthers)]);
     };
-    const timer = setInterval(() => void refresh(), REFRESH_MS);
+    void refresh(true);
+    const timer = setInterval(() => document.hidden || void refresh(false), REFRESH_MS);
     return () => clearInterval(timer);
-  }, [listing]);
+  }, [listing, payments]);
   const [latest] = tickets.value;
   useTitle(texts.title);
   return (
@@ -40,8 +43,14 @@ export function TicketsPage() {
             {texts.incomplete[listing.value]}
           </p>
         )}
+        {payments.value.map(({ performance, path }) => (
+          <p key={path} class="message" role="status">
+            {texts.openPayment(performance)} <a href={path}>{hallTexts.continueChallenge}</a>
+          </p>
+        ))}
         {latest === undefined ? (
-          listing.value === 'complete' && (
+          listing.value === 'complete' &&
+          payments.value.length === 0 && (
             <>
               <p>{texts.none}</p>
               <a class="button" href="/">
@@ -53,7 +62,18 @@ export function TicketsPage() {
           <>
             <ul class={styles['tickets']}>
               {tickets.value.map(
-                ({ token, eventName, startsAt, timeZone, hasNewDate, seats, isCancelled, isRejected }) => (
+                ({
+                  token,
+                  eventName,
+                  startsAt,
+                  timeZone,
+                  venue,
+                  hasNewDate,
+                  hasNewVenue,
+                  seats,
+                  isCancelled,
+                  isRejected,
+                }) => (
                   <li key={token} data-cancelled={isCancelled}>
                     <a href={`/tickets/${token}`}>
                       <h2>{eventName}</h2>
@@ -61,6 +81,11 @@ export function TicketsPage() {
                         {hasNewDate && !isCancelled && <b>{texts.newDate} </b>}
                         {formatStart(startsAt, timeZone)}
                       </p>
+                      {hasNewVenue && venue && !isCancelled && (
+                        <p>
+                          <b>{texts.newVenue}</b> {venue}
+                        </p>
+                      )}
                       <p>{isRejected ? texts.rejected : isCancelled ? texts.cancelled : seats}</p>
                     </a>
                   </li>

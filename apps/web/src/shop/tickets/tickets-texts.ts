@@ -62,7 +62,7 @@ export const ticketTexts = {
   delayed: "This is taking longer than usual. Please don't order again: this page shows the result when there is one.",
   crowd: (maxDelayMs: number) =>
     `Many people are buying right now. Payments, refunds and e-mails can take up to ${Math.ceil(maxDelayMs / 60_000)} minutes longer. This does not affect your seats.`,
-  moved: ({ when, where }: NonNullable<OrderTickets['movedFrom']>, current: OrderTickets) => {
+  moved: ({ when, where }: NonNullable<OrderTickets['movedFrom']>, current: Pick<OrderTickets, 'when' | 'where'>) => {
     const news = [when === undefined ? [] : 'date', where === undefined ? [] : 'venue'].flat().join(' and ');
     const now = [when === undefined ? [] : current.when, where === undefined ? [] : (current.where ?? [])].flat();
     const before = [when ?? [], where ?? []].flat();
@@ -72,6 +72,8 @@ export const ticketTexts = {
     };
   },
   newDate: 'New date:',
+  newVenue: 'New venue:',
+  openPayment: (performance: string) => `Your payment for ${performance} is not finished yet.`,
   paid: 'Paid',
   total: 'Total',
   returned: 'Returned',
