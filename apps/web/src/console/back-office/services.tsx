@@ -1,17 +1,15 @@
 import type { StageAction, StageProcess } from '@seatlog/view-contracts';
-import type { Sale } from '@seatlog/contracts';
 import { useState } from 'preact/hooks';
 import { capabilities } from '../capabilities.ts';
 import { FailureMessage } from '../page.tsx';
 import { useAction } from '../use-action.ts';
-import { formatNumber, formatTime } from '../../page/formats.ts';
+import { formatTime } from '../../page/formats.ts';
 import { usePolled } from '../../page/use-polled.ts';
 import styles from './sale.module.css';
+import { type Health, isBehind, lagOf, stateOf } from './service-state.ts';
 
 const INTERVAL_MS = 1000;
 const LABELS = { pause: 'Pause', resume: 'Resume', kill: 'Kill', stop: 'Stop', start: 'Start' };
-
-type Health = Pick<Sale, 'attention' | 'lag'>;
 
 /** The state, lag and last error of each process (L14), if the console can control them. */
 export function Services({ sale, withBrokers = false }: { readonly sale: Health; readonly withBrokers?: boolean }) {
@@ -42,7 +40,7 @@ export function Services({ sale, withBrokers = false }: { readonly sale: Health;
         {services.map((process) => (
           <li key={process.name}>
             <span>{process.name}</span>
-            <span class="quiet">{lagOf(process, sale)}</span>
+            <span class={isBehind(process, sale) ? 'bad' : 'quiet'}>{lagOf(process, sale)}</span>
             <span class={stateOf(process, sale) === 'running' ? 'quiet' : 'bad'}>{stateOf(process, sale)}</span>
             {actionsOf(process).map((action, index) =>
               action === null ? (
@@ -77,23 +75,6 @@ function LastError({ process: { lastError: error, logCommand } }: { readonly pro
       </summary>
     </details>
   );
-}
-
-/** Workers share the lag of their group. */
-function lagOf({ name }: StageProcess, { lag }: Health): string {
-  const records = (lag ?? []).filter(({ service }) => name.startsWith(service)).flatMap((one) => one.records);
-  return records.length === 0 ? '' : `lag ${formatNumber(records.reduce((sum, count) => sum + count))}`;
-}
-
-/** A process can run although its work has stopped. */
-function stateOf({ name, state }: StageProcess, { attention, lag }: Health): string {
-  const isStalled = attention.some(
-    ({ id, type }) =>
-      (type === 'outbox-old' && name === 'outbox-relay') ||
-      (type === 'no-progress' && name.startsWith(id.slice(0, id.indexOf(':')))) ||
-      lag?.some(({ group, service }) => group === id && name.startsWith(service)),
-  );
-  return state === 'running' && isStalled ? 'stalled' : state;
 }
 
 /** An action and its opposite have the same place, so that the button keeps the focus. */
