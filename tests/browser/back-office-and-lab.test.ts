@@ -363,6 +363,12 @@ describe('the console', { tags: 'chromium' }, () => {
     it('W24: shows the file of a study, runs it, and opens its report', { tags: 'long' }, async () => {
       const page = await system.open('/lab?experiment=oversell&guards=index');
       await page.getByText('profile: hot-seat').waitFor();
+      await page.route(/which-acks&dryRun/, () => {});
+      await page.locator('a[href$="=which-acks"]').click();
+      await page.getByRole('button', { name: 'Start', disabled: true }).waitFor();
+      expect(await page.getByText(/profile: hot-seat|1 attempt,/).count()).toBe(0);
+      await page.goBack();
+      await page.getByText('profile: hot-seat').waitFor();
       await expectAccessible(page);
       await click(page, 'Start');
       await page.getByText(/finished after 1 attempt/).waitFor({ timeout: 200_000 });

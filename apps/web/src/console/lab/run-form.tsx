@@ -142,15 +142,18 @@ export function RunForm({ catalogue, experiment, isStudy }: RunFormProps) {
         </>
       )}
       <div class={`ruled ${styles['line']}`}>
-        <button type="button" class="button main" onClick={() => void start()}>
+        <button type="button" class="button main" aria-disabled={plan === null} onClick={() => plan && void start()}>
           Start
         </button>
-        {plan?.ok === true && (
-          <div role="status">
-            <b>{planText(plan.value)}</b> {catalogue.stopsDemo && 'The shop is closed during the run.'}
-            <p class="quiet">{plan.value.notes.join(' ')}</p>
-          </div>
-        )}
+        <div role="status">
+          {plan === null && <span class="quiet">Planning…</span>}
+          {plan?.ok === true && (
+            <>
+              <b>{planText(plan.value)}</b> {catalogue.stopsDemo && 'The shop is closed during the run.'}
+              <p class="quiet">{plan.value.notes.join(' ')}</p>
+            </>
+          )}
+        </div>
       </div>
       <FailureMessage failure={plan?.ok === false ? plan : failure} />
       {plan?.ok === true && (
@@ -162,17 +165,18 @@ export function RunForm({ catalogue, experiment, isStudy }: RunFormProps) {
   );
 }
 
-/** Lets the lab validate and plan the matrix after each change. */
+/** Lets the lab validate and plan the matrix after each change. Returns null until the plan of these settings has arrived. */
 function usePlan(url: string, matrix: object): Reply<LabPlan> | null {
-  const [plan, setPlan] = useState<Reply<LabPlan> | null>(null);
+  const settings = JSON.stringify([url, matrix]);
+  const [plan, setPlan] = useState<{ readonly settings: string; readonly reply: Reply<LabPlan> } | null>(null);
   useEffect(() => {
     const outdated = new AbortController();
     void sendRequest<LabPlan>(`${url}&dryRun=true`, { method: 'POST', body: matrix }).then((reply) => {
-      if (!outdated.signal.aborted) setPlan(reply);
+      if (!outdated.signal.aborted) setPlan({ settings, reply });
     });
     return () => outdated.abort();
-  }, [url, JSON.stringify(matrix), secret.value]);
-  return plan;
+  }, [settings, secret.value]);
+  return plan?.settings === settings ? plan.reply : null;
 }
 
 /** Returns the topic and broker configs that an experiment sets, such as `topic.retention.ms`. */
