@@ -240,6 +240,7 @@ export class ControlRoom implements AsyncDisposable {
       startSpike: (eventId) => this.#startSpike({ eventId, ...spike }),
       bypassLog: (eventWithoutLog) => this.#controls.setSwitches({ eventWithoutLog }),
       stallDatabase: () => stallDatabase(stack.endpoints.databaseUrl),
+      confirmedPerSecond: (from, to) => this.#record.tickets.confirmedPerSecond(from, to),
       placedBetween: (from, to) => this.#record.tickets.placedBetween(from, to),
       holdAndKill: async () => {
         let replicas = this.#replicas.latest;

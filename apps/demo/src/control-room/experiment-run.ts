@@ -5,7 +5,7 @@ import { STALL_MS } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import { createCpuMeter } from '@seatlog/service/cpu-meter';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
-import { conclusionOf, type ExperimentPlan, SATURATION, type StepPlan } from './experiments.ts';
+import { conclusionOf, type ExperimentPlan, hasCaughtUp, SATURATION, type StepPlan } from './experiments.ts';
 import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
@@ -35,6 +35,7 @@ export interface ExperimentControls {
   readonly bypassLog: (eventId: string | null) => Promise<unknown>;
   /** Resolves when the stall has ended. */
   readonly stallDatabase: () => Promise<void>;
+  readonly confirmedPerSecond: (from: number, to: number) => number;
   readonly placedBetween: (from: number, to: number) => readonly TimedOrder[] | null;
   /** Returns the replicas at the moment before the kill. */
   readonly holdAndKill: () => Promise<OrderReplicas>;
@@ -167,25 +168,20 @@ export class ExperimentRun {
     const from = Date.now() + (index === 0 || change?.workers !== undefined ? WARM_UP_MS : SETTLE_MS);
     const to = from + WINDOW_MS[figure];
     const sale = await this.#until('The orders could not be counted', ({ tickets }) => (tickets.at(-1)?.at ?? 0) >= to);
-    const isWithin = ({ at }: { readonly at: number }): boolean => at > from && at <= to;
-    const seconds = sale.seconds.filter(isWithin);
-    const tickets = sale.tickets.filter(isWithin);
+    const seconds = sale.seconds.filter(({ at }) => at > from && at <= to);
     // A busy machine can only make a second slower, so this takes the lower quartile of the medians.
     const medians = seconds.flatMap(({ p50Ms }) => p50Ms ?? []).sort((one, other) => one - other);
     const responseMs = medians[(medians.length - 1) >> 2];
     if (responseMs === undefined) throw new Error('The shop accepted no order.');
     const values = {
-      confirmed: rateOf(tickets.map(({ confirmed }) => confirmed)),
+      confirmed: this.#controls.confirmedPerSecond(from, to),
       response: responseMs,
       added: responseMs - (this.status.steps[0]?.result?.value ?? 0),
       lost: 0,
     };
-    // The chart draws these seconds for the step.
-    const drawn = sale.tickets.filter(({ at }) => at - 1000 >= beganAt && at <= to);
     this.#setResult(index, values[figure], {
       endedAt: to,
       failed: this.#failedBetween(beganAt, to),
-      waitMs: Math.max(0, ...drawn.flatMap((second) => second.waitMs ?? [])),
       accepted: mean(seconds.map(({ accepted }) => accepted)),
     });
   }
@@ -236,14 +232,9 @@ export class ExperimentRun {
     });
   }
 
-  /** The orders of the last moment are always unread. */
   async #untilNoBacklog(): Promise<void> {
     const since = Date.now();
-    await this.#until(
-      'The workers have not caught up',
-      ({ group }) =>
-        group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < this.#plan.rate / 3,
-    );
+    await this.#until('The workers have not caught up', (sale) => hasCaughtUp(sale, since, this.#plan.rate));
   }
 
   async #until(problem: string, holds: (sale: StagedSale) => boolean): Promise<StagedSale> {
@@ -262,10 +253,7 @@ export class ExperimentRun {
   #setResult(
     index: number,
     value: number,
-    more: Pick<
-      NonNullable<ExperimentStep['result']>,
-      'endedAt' | 'failed' | 'waitMs' | 'ticketMs' | 'accepted' | 'replicas'
-    >,
+    more: Pick<NonNullable<ExperimentStep['result']>, 'endedAt' | 'failed' | 'ticketMs' | 'accepted' | 'replicas'>,
   ): void {
     const { min = 0, max = 0 } = this.#plan.steps[index]?.expected ?? {};
     const { group, settings, spike } = this.#controls.read();
@@ -291,9 +279,3 @@ export class ExperimentRun {
 }
 
 const mean = (values: readonly number[]): number => sum(values) / Math.max(1, values.length);
-
-/** The slope of the running total. Unlike a mean, it hardly depends on the batches that end at the edges of the window. */
-function rateOf(counts: readonly number[]): number {
-  const weights = counts.map((_, second) => (second + 1) * (counts.length - second));
-  return mean(counts.map((count, second) => count * (weights[second] ?? 0))) / mean(weights);
-}

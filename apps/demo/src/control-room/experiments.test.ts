@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { conclusionOf, EXPERIMENTS } from './experiments.ts';
+import { conclusionOf, EXPERIMENTS, hasCaughtUp } from './experiments.ts';
+import { type DecidedOrder, Tickets } from './tickets.ts';
 
 it.each([
   [[20, 100, 0, 41], 'agrees', 'With acks=1, it lost 41'],
@@ -32,3 +33,60 @@ it.each([
   expect(answer).toContain('after 14 ms instead of 1.7 s, but their tickets still took 1.6 s');
   expect(answer).toContain(text);
 });
+
+it.each([
+  ['more-partitions', [7.7, 19, 29], 30, 'agrees', /^Three at least.* differ from theory, but/],
+  ['more-partitions', [11.8, 16, 24], 30, 'agrees', /^Three at least.* differ from theory, but/],
+  ['more-partitions', [7.7, 15, 16], 30, 'differs', /^The figures/],
+  ['more-partitions', [0, 15, 25], 30, 'differs', /^The figures/],
+  ['idle-workers', [16, 15], 30, 'agrees', /^No. Two workers confirmed 16 /],
+  ['idle-workers', [15, 23], 30, 'differs', /^The figures/],
+  ['idle-workers', [15, 15], 15, 'differs', /accepted only 15 of 30/],
+  ['hot-key', [22, 8], 30, 'agrees', /^No. The workers confirmed 22 /],
+])('L25 %s with the rates %j of %d accepted orders ends as %s', (experiment, values, accepted, state, text) => {
+  const plan = EXPERIMENTS.find(({ id }) => id === experiment)!;
+  const steps = plan.steps.map((step, index) => {
+    const value = values[index]!;
+    const agrees = value >= step.expected.min && value <= step.expected.max;
+    return {
+      ...step,
+      markId: 1,
+      result: { value, agrees, accepted, endedAt: 0, failed: 0, group: null, settings: {} },
+    };
+  });
+  expect(conclusionOf(plan, steps, false)).toEqual([state, expect.stringMatching(text)]);
+});
+
+it.each([[[10]], [[5, 50, 20]], [[45, 8, 60]]])(
+  'L25 a worker that needs 100 ms per order has the rate 10, in batches of %j',
+  async (sizes) => {
+    const decided: DecidedOrder[] = [];
+    for (let batch = 0; decided.length < 200; batch += 1) {
+      const end = decided.length + sizes[batch % sizes.length]!;
+      while (decided.length < end) decided.push({ orderId: `${decided.length}`, at: 100 * end, isConfirmed: true });
+    }
+    const tickets = new Tickets(
+      async () => decided,
+      () => false,
+    );
+    tickets.add(decided.map(({ orderId }) => ({ orderId, orderedAt: 0, acceptedAt: 0 })));
+    await tickets.check(20_000, true);
+    for (const from of [2000, 3300, 4000]) expect(tickets.confirmedPerSecond(from, from + 12_000)).toBeCloseTo(10);
+  },
+);
+
+it.each([
+  [5, 200, 0, true],
+  [60, 8, 0, true],
+  [60, 200, 0, false],
+  [5, 8, 2000, false],
+])(
+  'L25 with %d uncommitted records and %d orders without a ticket, the workers have caught up since %d: %s',
+  (records, backlog, since, expected) => {
+    const partitions = [{ partition: 0, owner: null, backlog: records, perSecond: 30 }];
+    const group = { at: 1000, isRebalancing: false, workers: [], partitions };
+    expect(hasCaughtUp({ group, tickets: [{ at: 1000, confirmed: 30, waitMs: 0, backlog }] }, since, 30)).toBe(
+      expected,
+    );
+  },
+);

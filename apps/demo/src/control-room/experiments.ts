@@ -1,13 +1,16 @@
 /** The guided experiments (L25): their questions, their steps, and what theory expects of each step. Pure. */
 import { priceOfAcksAll, STALL_MS } from '@seatlog/load-tests';
+import { sum } from '@seatlog/load-tests/instruments';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
-import type { Experiment, ExperimentStep, SaleSettings } from '@seatlog/contracts';
+import type { Experiment, ExperimentStep, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
 
 /** A measured rate agrees with theory within this share. */
 const TOLERANCE = 0.15;
 /** A response time also contains CPU time. */
 const TIME_TOLERANCE = 0.25;
+/** Two rates are on different levels if one is this many times the other. The smallest step of theory is 1.5. */
+const LEVEL_RATIO = 1.2;
 const WORK_MS = 100;
 const PER_WORKER = 1000 / WORK_MS;
 const BUYERS = 30;
@@ -26,7 +29,7 @@ export interface ExperimentPlan extends Pick<Experiment, 'id' | 'question' | 'ex
   readonly title: string;
   readonly brokers: number;
   readonly steps: readonly StepPlan[];
-  /** Gets the measured figure of each step, rounded. It is shown only if all of them agree with theory. */
+  /** Gets the measured figure of each step, rounded. It is shown only if they agree with theory, or show its steps. */
   readonly answer: (figures: readonly number[], steps: readonly ExperimentStep[]) => string;
 }
 
@@ -163,7 +166,33 @@ export const EXPERIMENTS: readonly ExperimentPlan[] = [
   },
 ];
 
+/**
+ * Returns whether a reading after `since` shows only the orders of the last moment, which are always unread. On a busy machine,
+ * the committed offsets never come that close, so it is also enough if less than a second's orders lack their ticket.
+ */
+export function hasCaughtUp(
+  { group, tickets }: Pick<StagedSale, 'group' | 'tickets'>,
+  since: number,
+  rate: number,
+): boolean {
+  const latest = tickets.at(-1);
+  if (latest !== undefined && latest.at > since && latest.backlog < rate) return true;
+  return group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < rate / 3;
+}
+
 export const SATURATION = 'The cores of this machine were saturated, which slows every process down.';
+
+/** A busy machine shifts all rates. They still answer the question if they rise, fall and stay level as theory says. */
+function showsSteps({ rate }: ExperimentPlan, steps: readonly ExperimentStep[]): boolean {
+  const direction = (from: number, to: number): number =>
+    Number(to > from * LEVEL_RATIO) - Number(from > to * LEVEL_RATIO);
+  return steps.every(({ figure, expected, result }, index) => {
+    if (figure !== 'confirmed' || !result?.value || (result.accepted ?? rate) < (1 - TOLERANCE) * rate) return false;
+    const previous = steps[index - 1];
+    if (!previous?.result) return true;
+    return direction(previous.result.value, result.value) === direction(previous.expected.max, expected.max);
+  });
+}
 
 /** Says only what was measured. A loss that must not happen comes before everything else. */
 export function conclusionOf(
@@ -173,14 +202,12 @@ export function conclusionOf(
 ): readonly [Experiment['state'], string] {
   const differing = steps.flatMap(({ result, ...step }) => (result?.agrees === false ? { ...step, ...result } : []));
   const [first] = differing;
-  if (first === undefined)
-    return [
-      'agrees',
-      plan.answer(
-        steps.map(({ result }) => Math.round(result?.value ?? 0)),
-        steps,
-      ),
-    ];
+  const figures = steps.map(({ result }) => Math.round(result?.value ?? 0));
+  if (first === undefined) return ['agrees', plan.answer(figures, steps)];
+  if (showsSteps(plan, steps)) {
+    const caveat = 'The rates marked with ≠ differ from theory, but the steps compare as it predicts.';
+    return ['agrees', [plan.answer(figures, steps), caveat, ...(wasSaturated ? [SATURATION] : [])].join(' ')];
+  }
   const broken = differing.find(({ figure, expected }) => figure === 'lost' && expected.max === 0);
   if (broken !== undefined)
     return [

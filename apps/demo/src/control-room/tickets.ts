@@ -39,7 +39,7 @@ export class Tickets {
   readonly #waits = new Map<number, number[]>();
   /** By the end of a second: the orders that waited then, and have been decided since. */
   readonly #formerBacklog = new Map<number, number>();
-  readonly #timed: TimedOrder[] = [];
+  readonly #timed: (TimedOrder & { readonly confirmedAt: number })[] = [];
 
   constructor(read: DecisionReader, isLost: (orderId: string) => boolean) {
     this.#read = read;
@@ -73,6 +73,20 @@ export class Tickets {
     return this.undecided.some(isWithin) ? null : this.#timed.filter(isWithin);
   }
 
+  /**
+   * Returns the rate of a recent period. Workers confirm in batches, which can take seconds, so a count would depend on the
+   * batches that end near the edges. This is the slope of a line through the running total at the end of each batch.
+   */
+  confirmedPerSecond(from: number, to: number): number {
+    const times = this.#timed.flatMap(({ confirmedAt: at }) => (at > from && at <= to ? (at - from) / 1000 : []));
+    const totals = [...new Map(times.sort((one, other) => one - other).map((time, index) => [time, index + 1]))];
+    if (totals.length < 2) return (1000 * times.length) / (to - from);
+    const middle = sum(totals.map(([time]) => time)) / totals.length;
+    return (
+      sum(totals.map(([time, total]) => (time - middle) * total)) / sum(totals.map(([time]) => (time - middle) ** 2))
+    );
+  }
+
   add(orders: readonly FollowedOrder[]): void {
     for (const order of orders) this.#undecided.set(order.orderId, order);
   }
@@ -103,7 +117,7 @@ export class Tickets {
       const responseMs = acceptedAt - orderedAt;
       const waitMs = Math.max(0, at - acceptedAt);
       this.#waitsAt(at).push(waitMs);
-      this.#timed.push({ orderedAt, responseMs, ticketMs: responseMs + waitMs });
+      this.#timed.push({ orderedAt, responseMs, ticketMs: responseMs + waitMs, confirmedAt: at });
     }
     this.#timed.splice(0, this.#timed.length - MAX_TIMED_ORDERS);
     const from = Math.max(this.countedUntil, knownUntil - HISTORY_MS);

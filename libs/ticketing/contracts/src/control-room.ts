@@ -159,8 +159,6 @@ export interface ExperimentStep {
     readonly endedAt: number;
     /** The buyers who failed during the step. */
     readonly failed: number;
-    /** Only with a confirmed rate: the longest wait for a ticket during the step. */
-    readonly waitMs?: number;
     /** Only in the experiment on the log: the typical time from an order to its confirmation. */
     readonly ticketMs?: number;
     /** Orders per second. */
@@ -184,7 +182,7 @@ export interface Experiment {
   readonly settings: SaleSettings;
   readonly startedAt: number;
   readonly endedAt: number | null;
-  /** A complete experiment `agrees` with theory, or `differs` from it. */
+  /** A complete experiment `agrees` if it shows what theory predicts, and otherwise `differs`. */
   readonly state: 'running' | 'agrees' | 'differs' | 'stopped' | 'failed';
   /** What it is doing, and finally its answer or why it has none. */
   readonly note: string;

@@ -92,8 +92,8 @@ export function ExperimentView({ room, experiment }: ExperimentProps) {
 interface Columns {
   readonly caption: string;
   readonly measured: string;
-  /** A further duration of each step. */
-  readonly time?: { readonly heading: string; readonly field: 'waitMs' | 'ticketMs' };
+  /** Whether a column has the time to the ticket. */
+  readonly hasTicket?: boolean;
 }
 
 function columnsOf({ id }: Experiment): Columns {
@@ -102,15 +102,15 @@ function columnsOf({ id }: Experiment): Columns {
     return {
       caption: 'How long a typical buyer waits',
       measured: 'response',
-      time: { heading: 'ticket', field: 'ticketMs' },
+      hasTicket: true,
     };
-  return { caption: 'Confirmed orders', measured: 'measured', time: { heading: 'longest wait', field: 'waitMs' } };
+  return { caption: 'Confirmed orders', measured: 'measured' };
 }
 
 function Result({ room, experiment }: ExperimentProps) {
   const { post, failure } = useAction();
   const { expectation, steps, state, note, settings, startedAt, endedAt } = experiment;
-  const { caption, measured, time } = columnsOf(experiment);
+  const { caption, measured, hasTicket = false } = columnsOf(experiment);
   return (
     <section class={`${shared['stack']} ${styles['result']}`} aria-label="Result">
       <h2>What to expect</h2>
@@ -124,13 +124,13 @@ function Result({ room, experiment }: ExperimentProps) {
             <th>step</th>
             <th class="num">expected</th>
             <th class="num">{measured}</th>
-            {time && <th class="num">{time.heading}</th>}
+            {hasTicket && <th class="num">ticket</th>}
             <th class="num">failed buyers</th>
           </tr>
         </thead>
         <tbody>
           {steps.map((step, index) => (
-            <StepRow key={index} step={step} number={index + 1} time={time} isRunning={state === 'running'} />
+            <StepRow key={index} step={step} number={index + 1} hasTicket={hasTicket} isRunning={state === 'running'} />
           ))}
         </tbody>
       </table>
@@ -166,12 +166,12 @@ const FORMATS: Readonly<Record<ExperimentStep['figure'], (value: number) => stri
 interface StepRowProps {
   readonly step: ExperimentStep;
   readonly number: number;
-  readonly time: Columns['time'];
+  readonly hasTicket: boolean;
   readonly isRunning: boolean;
 }
 
-function StepRow({ step: { name, figure, expected, markId, result }, number, time, isRunning }: StepRowProps) {
-  const ms = time && result?.[time.field];
+function StepRow({ step: { name, figure, expected, markId, result }, number, hasTicket, isRunning }: StepRowProps) {
+  const ms = result?.ticketMs;
   const isAlarm = result !== null && (!result.agrees || (figure === 'lost' && result.value > 0));
   return (
     <tr>
@@ -192,7 +192,7 @@ function StepRow({ step: { name, figure, expected, markId, result }, number, tim
           </b>
         )}
       </td>
-      {time && <td class="num">{typeof ms === 'number' ? formatDuration(ms) : '–'}</td>}
+      {hasTicket && <td class="num">{typeof ms === 'number' ? formatDuration(ms) : '–'}</td>}
       <td class={result?.failed ? 'num bad' : 'num'}>{result === null ? '–' : formatNumber(result.failed)}</td>
     </tr>
   );
