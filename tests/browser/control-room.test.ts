@@ -43,7 +43,17 @@ async function followWaitingOrders(page: Page) {
   await phone.close();
   await page.getByRole('heading', { name: /the shop accepts [1-9]\d*, the workers confirm 0/ }).waitFor();
   await page.getByRole('row', { name: /^waiting in the partition/ }).waitFor();
-  await page.getByText(/^Peak backlog: \d+ orders. Waiting now/).waitFor();
+  await page.getByText('Orders are waiting for the workers.').waitFor();
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await page.evaluate(() => scrollTo(0, 0));
+  const screenEnd = (await page.getByRole('contentinfo').boundingBox())!.y;
+  for (const part of [
+    page.getByRole('figure', { name: 'Wait for a ticket' }),
+    page.getByRole('group', { name: 'acks' }),
+  ]) {
+    const { y, height } = (await part.boundingBox())!;
+    expect(y + height).toBeLessThan(screenEnd);
+  }
   await click('Stop the spike');
   await page.getByText(/\d+ orders are waiting in the log for a worker. None is lost./).waitFor();
   await click('Resume reservation-worker');

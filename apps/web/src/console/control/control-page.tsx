@@ -118,19 +118,19 @@ function OwnSale({ room, error }: SaleProps) {
         <div class={styles['column']}>
           <div class={styles['stack']}>
             <SpikeForm room={room} event={event} />
+            <p class={`${styles['backlog']} ${ordersWait(room) ? '' : 'quiet'}`}>{backlogOf(room)}</p>
+            <SaleChart room={room} />
             <div class={styles['pictures']}>
               <GroupPicture group={group} settings={settings} />
               <StagePicture stages={spike?.verdict?.stages} />
             </div>
-            <p class={`${styles['backlog']} ${ordersWait(room) ? '' : 'quiet'}`}>{backlogOf(room)}</p>
-            <SaleChart room={room} />
           </div>
           <Changes room={room} />
           <LostOrders lost={room.lost} lostCount={room.lostCount} />
         </div>
         <div class={styles['column']}>
-          {!isNarrow.value && <Faults room={room} />}
           {!isNarrow.value && <Settings room={room} />}
+          {!isNarrow.value && <Faults room={room} />}
           <div class={styles['map']}>
             <SpectatorMap mapUrl={mapUrl} eventId={event.eventId} refreshMs={MAP_REFRESH_MS} fills />
           </div>

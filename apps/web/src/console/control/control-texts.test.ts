@@ -71,7 +71,7 @@ it('L13: names the failed requests beside a kill that has lost nothing', () => {
 });
 
 it.each([
-  [25, 'Peak backlog: 90 orders. Waiting now: 30.', true],
+  [25, 'Orders are waiting for the workers.', true],
   [18, 'Peak backlog: 90 orders. It took 9 s to drain.', false],
   [0, 'Peak backlog: 2 orders. They were the work in progress.', false],
 ])('L10: gives the peak of a backlog that lasts until second %d, and its time to drain', (end, text, isAlarm) => {

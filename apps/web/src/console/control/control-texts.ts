@@ -42,7 +42,10 @@ export function ordersWait({ at, tickets }: Pick<ControlRoom, 'at' | 'tickets'>)
   return latest.length === 2 && latest.every(isQueueing);
 }
 
-/** The peak backlog of the latest spike, and the time that it took to drain. */
+/**
+ * The peak backlog of the latest spike, and the time that it took to drain. It has no figure until then, because these counts
+ * are some seconds older than that in the picture of the partitions.
+ */
 export function backlogOf({ spike, tickets }: Pick<ControlRoom, 'spike' | 'tickets'>): string {
   if (spike === null) return 'Set a work per seat and start a spike to see what partitions and workers do.';
   const own = tickets.filter(({ at }) => at > spike.startedAt);
@@ -54,7 +57,7 @@ export function backlogOf({ spike, tickets }: Pick<ControlRoom, 'spike' | 'ticke
   if (drained === peak && later.length > 0) return `${text} They were the work in progress.`;
   if (drained !== undefined && drained !== peak)
     return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
-  return `${text} Waiting now: ${formatNumber((later.at(-1) ?? peak).backlog)}.`;
+  return 'Orders are waiting for the workers.';
 }
 
 /** The failed requests of the seconds around a kill. */

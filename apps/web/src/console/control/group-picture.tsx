@@ -90,7 +90,8 @@ export function GroupPicture({ group, settings }: GroupPictureProps) {
         {group !== null && (
           <span class="quiet">
             {used < all ? `${used} of ${all} partitions in use` : countOf(all, 'partition')}
-            {settings.key !== undefined && `, key: ${settings.key}`}. <i /> <b>{formatNumber(backlog)}</b> waiting
+            {settings.key !== undefined && `, key: ${settings.key}`}. <i /> <b>{formatNumber(backlog)}</b> records
+            waiting
           </span>
         )}
         <b role="status" class={styles['rebalance']}>
