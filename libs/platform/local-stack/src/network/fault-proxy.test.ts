@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../free-port.ts';
+import { freePort, isPortFree } from '../free-port.ts';
 import { FaultProxy } from './fault-proxy.ts';
 import { endpointOfClient, NetworkFaults } from './network-faults.ts';
 
@@ -48,13 +48,15 @@ class RespondingNode {
     });
   }
 
-  static async listen(): Promise<RespondingNode> {
-    const node = new RespondingNode(await freePort());
+  crash(): void {
+    for (const socket of this.sockets) socket.destroy();
+    this.#server.close();
+  }
+
+  static async listen(port?: number): Promise<RespondingNode> {
+    const node = new RespondingNode(port ?? (await freePort()));
     await once(node.#server.listen(node.port, '127.0.0.1'), 'listening');
-    onTestFinished(() => {
-      for (const socket of node.sockets) socket.destroy();
-      node.#server.close();
-    });
+    onTestFinished(() => node.crash());
     return node;
   }
 }
@@ -93,7 +95,7 @@ async function network() {
   const proxy = await FaultProxy.listen(options);
   onTestFinished(() => proxy.close());
   const peer = (clientId: string): Peer => new Peer(port, clientId);
-  return { node, faults, peer };
+  return { node, faults, peer, port };
 }
 
 const fetcher = 'broker-1-fetcher-0';
@@ -106,7 +108,8 @@ describe('fault proxy', () => {
     await expect.poll(() => one.responses.length).toBe(50);
     expect(node.got).toEqual(one.responses);
     one.end();
-    await expect.poll(() => node.sockets.size).toBe(0);
+    // The proxy keeps one connection of its own.
+    await expect.poll(() => node.sockets.size).toBe(1);
   });
 
   it('F22: holds back the requests of one node but not of another, and delivers them later', async () => {
@@ -172,6 +175,22 @@ describe('fault proxy', () => {
     faults.delay('node-1', 'node-2', 0);
     one.ask(2);
     await expect.poll(() => one.responses).toEqual([1, 2]);
+  });
+
+  it('F20: closes idle connections and listens no longer when the node crashes, until it is back', async () => {
+    const { node, peer, port } = await network();
+    const [idle, busy] = [peer('idle'), peer(fetcher)];
+    busy.ask(1);
+    await expect.poll(() => busy.responses).toEqual([1]);
+    node.crash();
+    await expect.poll(() => idle.isClosed && busy.isClosed).toBe(true);
+    expect(await isPortFree(port)).toBe(true);
+    const restarted = await RespondingNode.listen(node.port);
+    const askAgain = (): readonly number[] => {
+      peer(fetcher).ask(2);
+      return restarted.got;
+    };
+    await expect.poll(askAgain).toContain(2);
   });
 
   it('breaks the connection if the node is not running', async () => {

@@ -4,8 +4,11 @@
  * The client id of the first request identifies the client. A single direction between two endpoints can therefore be
  * cut, although all clients connect to the same address, and no privileges on the machine's network are needed.
  * Nothing is forwarded to the node until the client is identified.
+ *
+ * While the node does not listen, neither does the proxy. A crash therefore looks the same as without a proxy.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { hasCode } from '@seatlog/runtime';
 import {
   FrameHeadReader,
   REQUEST_HEAD_BYTES,
@@ -19,6 +22,7 @@ import { LinkPipe, type LinkState } from './link-pipe.ts';
 
 /** Counted from the end of a request. In a Produce request, this byte belongs to the last record. */
 const CORRUPTED_BYTE = 8;
+const RECONNECT_MS = 20;
 
 export interface FaultProxyOptions {
   /** Address on which the proxy listens. Default: 127.0.0.1, like the node. */
@@ -36,6 +40,9 @@ export class FaultProxy implements AsyncDisposable {
   readonly #server: Server;
   readonly #connections = new Set<ProxiedConnection>();
   readonly #unsubscribe: () => void;
+  /** An idle connection to the node, whose end shows that the node may have gone. */
+  #watch: Socket | null = null;
+  #isClosed = false;
 
   private constructor(options: FaultProxyOptions) {
     this.#options = options;
@@ -49,13 +56,20 @@ export class FaultProxy implements AsyncDisposable {
     const proxy = new FaultProxy(options);
     return new Promise((resolve, reject) => {
       proxy.#server.once('error', reject);
-      proxy.#server.listen(options.port, options.host ?? '127.0.0.1', () => resolve(proxy));
+      proxy.#server.once('listening', () => {
+        proxy.#server.on('error', () => proxy.#watch?.destroy());
+        proxy.#watchNode();
+        resolve(proxy);
+      });
+      proxy.#listen();
     });
   }
 
   /** Also closes all connections. */
   async close(): Promise<void> {
     this.#unsubscribe();
+    this.#isClosed = true;
+    this.#watch?.destroy();
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const connection of this.#connections) connection.break();
     await closed;
@@ -63,6 +77,25 @@ export class FaultProxy implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #listen(): void {
+    this.#server.listen(this.#options.port, this.#options.host ?? '127.0.0.1');
+  }
+
+  #watchNode(): void {
+    if (this.#isClosed) return;
+    const watch = connect({ port: this.#options.targetPort, host: '127.0.0.1' }).resume();
+    this.#watch = watch;
+    watch.on('connect', () => {
+      if (!this.#server.listening) this.#listen();
+    });
+    watch.on('error', (error) => {
+      if (!hasCode(error, 'ECONNREFUSED') || !this.#server.listening) return;
+      this.#server.close();
+      for (const connection of this.#connections) if (!connection.isIdentified) connection.break();
+    });
+    watch.on('close', () => setTimeout(() => this.#watchNode(), RECONNECT_MS).unref());
   }
 
   #accept(socket: Socket): void {
@@ -102,6 +135,10 @@ class ProxiedConnection {
     client.on('end', () => this.#requests.push(null));
     client.on('error', () => undefined);
     client.on('close', () => this.#clientClosed());
+  }
+
+  get isIdentified(): boolean {
+    return this.#peer !== null;
   }
 
   forward(): void {
