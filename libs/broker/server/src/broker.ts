@@ -15,7 +15,7 @@ import { FetchSessionCache } from '@seatlog/replication';
 import { abortable } from '@seatlog/runtime';
 import { ClassicListener } from './classic-listener/classic-listener.ts';
 import { type AdvertisedListener, advertisedListeners } from './network/advertised-listeners.ts';
-import { SECURITY_PROTOCOLS, securityProtocolOf } from './config/security-protocol.ts';
+import { interBrokerListener, SECURITY_PROTOCOLS, securityProtocolOf } from './config/security-protocol.ts';
 import { closeDirectory, type NodeStorage, openNodeStorage, assertCompleteLogs } from './lifecycle/node-directory.ts';
 import { type BrokerPorts, nodePorts } from './broker-ports.ts';
 import { nodeRoles } from './config/node-roles.ts';
@@ -57,6 +57,7 @@ export type BrokerOptions = NodeOptions;
 
 export interface RunningBroker extends RunningNode {
   readonly services: BrokerServices;
+  readonly brokerEpoch: number;
 }
 
 export async function startBroker(options: BrokerOptions): Promise<RunningBroker> {
@@ -286,10 +287,15 @@ class Broker implements RunningBroker {
   }
 
   async #join(): Promise<void> {
-    const endpoints = this.#listeners.map((listener) => ({
-      ...listener,
-      securityProtocol: SECURITY_PROTOCOLS.indexOf(securityProtocolOf(this.#options.config.values, listener.name)),
-    }));
+    const { values } = this.#options.config;
+    // Controllers watch the first listener for a crash.
+    const rank = ({ name }: AdvertisedListener): number => (name === interBrokerListener(values) ? 0 : 1);
+    const endpoints = this.#listeners
+      .toSorted((one, other) => rank(one) - rank(other))
+      .map((listener) => ({
+        ...listener,
+        securityProtocol: SECURITY_PROTOCOLS.indexOf(securityProtocolOf(values, listener.name)),
+      }));
     const brokerEpoch = await this.#lifecycle.register(endpoints);
     await this.#waitForRegistration(brokerEpoch);
     const { quorum } = this.#member;

@@ -56,7 +56,7 @@ export function brokerProperties(options: BrokerPropertiesOptions): Readonly<Rec
     'transaction.state.log.num.partitions': '6',
     'default.replication.factor': String(replicas),
     'min.insync.replicas': String(Math.max(1, replicas - 1)),
-    // Shorter than the defaults, so that a failover can be observed soon after a broker is killed.
+    // Shorter than the defaults, so that a failover can be observed soon after a broker is paused.
     ...(replicas > 1 ? { 'broker.session.timeout.ms': '5000', 'broker.heartbeat.interval.ms': '1000' } : {}),
     // Topics are created explicitly, so that a misspelt name is an error.
     'auto.create.topics.enable': 'false',

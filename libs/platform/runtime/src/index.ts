@@ -30,7 +30,7 @@ export { remainingChunks, totalLength } from './node-file-handle.ts';
 export { nodeFileSystem } from './node-file-system.ts';
 export { OperationError } from './operation-error.ts';
 export { watchParent } from './parent-watch.ts';
-export { peerTimeout, peerTimers } from './peer-timeouts.ts';
+export { peerTimeout, peerTimers, withoutOwnLag } from './peer-timeouts.ts';
 export * from './text.ts';
 export { checkInputFile, readInputFile, readTextFile } from './text-file.ts';
 export { backoffMs, retry } from './retry.ts';

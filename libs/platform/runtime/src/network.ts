@@ -94,6 +94,8 @@ export interface ConnectingReceiver extends ByteReceiver {
 export interface ByteStream {
   /** Only set for an open socket of the operating system that sends bytes unchanged, so never with TLS. */
   readonly descriptor?: number | undefined;
+  /** The IP address of the peer, while a socket of the operating system is connected. */
+  readonly remoteAddress?: string | undefined;
   resume(): void;
   pause(): void;
   /** `bytes` is the total length of `parts`. Do not modify them until `written` is called. */

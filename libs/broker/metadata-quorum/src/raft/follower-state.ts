@@ -18,6 +18,9 @@ import type { ParsedFetchResponse, ParsedFetchSnapshotResponse } from './parsed-
 import { MAX_CONNECTION_FAILURES, VoterRequests } from './voter-requests.ts';
 import { SnapshotDownload } from './snapshot-download.ts';
 
+/** About the time of an election. A voter that is asked earlier still names the previous leader. */
+const OBSERVER_DELAY_MS = 50;
+
 export interface FollowerStateOptions<Batch extends LogBatch> {
   readonly context: QuorumContext<Batch>;
   readonly changes: LogChanges<Batch>;
@@ -114,15 +117,18 @@ export class FollowerState<Batch extends LogBatch> {
   /**
    * Handles a request without a response. A leader whose connections are repeatedly refused or closed is probably
    * down, so the election starts before the fetch timeout expires. If the other voters can still reach the leader,
-   * they reject the pre-vote.
+   * they reject the pre-vote. This node grants it from the first closed connection on, because the voters do not
+   * notice a crash at the same moment.
    */
   handleFailure(requestId: number, isConnectionClosed: boolean): void {
-    if (this.#requests.handleFailure(requestId, isConnectionClosed) === null || this.#isLeaderUnreachable) return;
-    if (this.#requests.countUnreachable(MAX_CONNECTION_FAILURES) === 0) return;
-    this.#isLeaderUnreachable = true;
-    this.#isLeaderResponsive = false;
-    const earliestMs = Math.max(this.#context.monotonic, this.#minFollowUntilMs);
-    this.#deadlineMs = Math.min(this.#deadlineMs, earliestMs + this.#electionDelayMs);
+    if (this.#requests.handleFailure(requestId, isConnectionClosed) === null) return;
+    if (isConnectionClosed) this.#isLeaderResponsive = false;
+    if (this.#requests.countUnreachable(MAX_CONNECTION_FAILURES) > 0) this.#abandonLeader();
+  }
+
+  /** A leader that responds is a later process than the one that has crashed. */
+  handleCrash(nodeId: number): void {
+    if (nodeId === this.leaderId && !this.#isLeaderResponsive) this.#abandonLeader();
   }
 
   handleFetchResponse(response: ParsedFetchResponse, batches: readonly Batch[]): void {
@@ -166,15 +172,22 @@ export class FollowerState<Batch extends LogBatch> {
     this.#endDownload();
   }
 
+  #abandonLeader(): void {
+    if (this.#isLeaderUnreachable) return;
+    this.#isLeaderUnreachable = true;
+    const earliestMs = Math.max(this.#context.monotonic, this.#minFollowUntilMs);
+    this.#deadlineMs = Math.min(this.#deadlineMs, earliestMs + this.#electionDelayMs);
+  }
+
   get #nextDeadlineMs(): number {
     return this.#context.monotonic + this.#context.settings.timing.fetchTimeoutMs;
   }
 
-  /** Staggers the elections of the remaining voters. Observers, which search for another leader, come last. */
+  /** Staggers the elections of the remaining voters. An observer searches for the winner of the first one. */
   get #electionDelayMs(): number {
-    const { voterIds, nodeId } = this.#context;
-    const remainingVoters = voterIds.filter((id) => id !== this.leaderId).toSorted((one, other) => one - other);
-    const candidates = remainingVoters.includes(nodeId) ? remainingVoters : [...remainingVoters, nodeId];
+    const { voterIds, nodeId, isVoter } = this.#context;
+    if (!isVoter) return OBSERVER_DELAY_MS;
+    const candidates = voterIds.filter((id) => id !== this.leaderId).toSorted((one, other) => one - other);
     return this.#context.electionDelayMs(candidates.indexOf(nodeId), candidates.length);
   }
 

@@ -37,6 +37,13 @@ export class LeaderSearch<Batch extends LogBatch> {
     return true;
   }
 
+  /** Asks the next voter at once if this one is being asked. */
+  skip(voterId: number): void {
+    const { voterIds } = this.#context;
+    const isAsked = voterIds[(this.#nextVoterIndex - 1) % voterIds.length] === voterId;
+    if (isAsked && voterIds.length > 1) this.#request = this.#nextVoterRequest(0);
+  }
+
   #nextVoterRequest(pauseMs: number): VoterRequests<Batch> {
     const { voterIds, settings, log } = this.#context;
     const voterId = voterIds[this.#nextVoterIndex % voterIds.length];

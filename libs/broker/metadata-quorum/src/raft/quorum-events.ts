@@ -13,6 +13,8 @@ export type QuorumEvent<Batch extends LogBatch = LogBatch> =
    * the connection, which detects a stopped process earlier than a timeout.
    */
   | { readonly type: 'request-failed'; readonly requestId: number; readonly closed?: boolean }
+  /** The process of a node has ended. Requests do not show that if its address has become silent. */
+  | { readonly type: 'node-crashed'; readonly nodeId: number }
   | LeaderAppendEvent<Batch>
   /** The synced end of the log moved, or an append, truncation or snapshot installation completed. */
   | { readonly type: 'log-changed' }

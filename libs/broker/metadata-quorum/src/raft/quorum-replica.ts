@@ -154,6 +154,8 @@ export class QuorumReplica<Batch extends LogBatch = LogBatch> {
         return this.#responseHandler.handle(event);
       case 'request-failed':
         return this.#responseHandler.handleFailure(event.requestId, event.closed === true);
+      case 'node-crashed':
+        return this.#responseHandler.handleCrash(event.nodeId);
       case 'append':
         return this.#append(event.batch);
       case 'log-changed':

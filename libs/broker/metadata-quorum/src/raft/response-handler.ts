@@ -79,6 +79,12 @@ export class ResponseHandler<Batch extends LogBatch> {
     }
   }
 
+  handleCrash(nodeId: number): void {
+    const { state } = this.#quorum;
+    if (state.role === 'follower') state.followerState.handleCrash(nodeId);
+    else if (state.role === 'unattached') state.search?.skip(nodeId);
+  }
+
   #handleVoteResponse(election: Election<Batch>, requestId: number, parsed: ParsedVoteResponse): void {
     const voterId = election.complete(requestId);
     if (voterId === null) return;

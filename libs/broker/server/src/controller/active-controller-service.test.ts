@@ -256,7 +256,14 @@ it('responds with NOT_CONTROLLER outside a term, and fences no broker', ({ harne
   harness.quorum.lead(101);
   const outcomes: WriteOutcome<unknown>[] = [];
   harness.service.heartbeat(
-    { brokerId: 1, brokerEpoch: 1, currentMetadataOffset: 1, wantFence: false, wantShutDown: false },
+    {
+      brokerId: 1,
+      brokerEpoch: 1,
+      currentMetadataOffset: 1,
+      wantFence: false,
+      wantShutDown: false,
+      isConnected: () => true,
+    },
     (outcome) => outcomes.push(outcome),
   );
   expect(outcomes).toMatchObject([{ type: 'failed', errorCode: ErrorCode.NOT_CONTROLLER }]);

@@ -1,6 +1,6 @@
 /**
- * Tracks the brokers' sessions while this node is the active controller, fences brokers whose session timed out, and
- * runs preferred leader elections.
+ * Tracks the brokers' sessions while this node is the active controller, fences brokers that have crashed or whose
+ * session timed out, and runs preferred leader elections.
  *
  * All state belongs to one controller term. A new term opens a fresh session for each unfenced broker, because this
  * node cannot know which heartbeats the previous controller received. The only exception is the broker that was the
@@ -9,11 +9,16 @@
  * Unlike Kafka, the session of that broker counts from its last contact with the quorum, so that its partitions get new
  * leaders within the session timeout. A crashed broker in this process can register again immediately, because the lock
  * on the log directory proves that the old process is gone.
+ *
+ * Also unlike Kafka, a crash ends a session at once. It takes both: `CrashDetector` has seen the process end, and the
+ * connection of its last heartbeat is closed. The fence is the same as after a timeout, so a mistaken one costs no
+ * committed record, and the broker's next heartbeat lifts it.
  */
 import {
   bootstrapRecords,
   type BrokerCapacities,
   type BrokerCapacity,
+  type BrokerRegistration,
   type BrokerResponse,
   type BrokerRegistrationRequest,
   type WriteOutcome,
@@ -31,7 +36,8 @@ import { initialCredentialRecords } from '../config/initial-credentials.ts';
 import type { Logger } from '../logger.ts';
 import { notController } from '../raft/active-controller.ts';
 import type { ControllerTerm, MetadataQuorum } from '../raft/metadata-quorum.ts';
-import { BrokerSessions } from './broker-sessions.ts';
+import { BrokerSessions, type ExpiredSession } from './broker-sessions.ts';
+import type { CrashDetector } from './crash-detector.ts';
 import { LeaderRebalancer } from './leader-rebalancer.ts';
 import { decideHeartbeat, type Heartbeat, type HeartbeatResponse } from './heartbeat-decision.ts';
 
@@ -39,8 +45,11 @@ import { decideHeartbeat, type Heartbeat, type HeartbeatResponse } from './heart
 const SESSION_CHECK_MS = 500;
 const MIN_CHECK_MS = 10;
 
+export const CRASH_MESSAGE = 'Fencing broker: its process has ended';
+
 export interface ActiveControllerOptions {
   readonly quorum: MetadataQuorum;
+  readonly crashes: Pick<CrashDetector, 'onEnded' | 'stateOf' | 'signOfLife'>;
   readonly config: BrokerConfig;
   readonly schema: ConfigSchema;
   readonly clock: Clock;
@@ -65,6 +74,7 @@ export class ActiveControllerService {
     this.#options = options;
     this.#checkMs = Math.min(SESSION_CHECK_MS, options.config.values['broker.session.timeout.ms'] / 4);
     this.#balance = new LeaderRebalancer(options);
+    options.crashes.onEnded(() => this.#fenceCrashedBrokers());
     this.#unsubscribe = options.quorum.onTerm({
       termBegan: (term) => this.#begin(term),
       termEnded: () => this.#end(),
@@ -92,6 +102,7 @@ export class ActiveControllerService {
     this.#change(({ sessions }, image) => {
       const now = clock.monotonic();
       const existing = image.brokers.get(request.brokerId);
+      if (existing !== undefined && this.#isRestartOf(existing, request)) sessions.expire((id) => id === existing.id);
       // A broker with this node's id runs in this process, because the lock on the log directory excludes any other.
       const sessionAlive =
         request.brokerId !== quorum.nodeId &&
@@ -111,14 +122,15 @@ export class ActiveControllerService {
   }
 
   heartbeat(
-    heartbeat: Heartbeat & Partial<BrokerCapacity>,
+    heartbeat: Heartbeat & Partial<BrokerCapacity> & { readonly isConnected: () => boolean },
     done: (outcome: WriteOutcome<HeartbeatResponse>) => void,
   ): void {
-    const { schema, clock, log } = this.#options;
+    const { schema, clock, crashes, log } = this.#options;
     const { brokerId, brokerEpoch, currentMetadataOffset, maxReplicas = -1, isDiskFull = false } = heartbeat;
+    crashes.signOfLife(brokerId, brokerEpoch);
     this.#change(({ sessions }, image) => {
       if (image.brokers.get(brokerId)?.epoch === brokerEpoch) {
-        sessions.touch(brokerId, brokerEpoch, currentMetadataOffset, clock.monotonic());
+        sessions.touch(brokerId, brokerEpoch, currentMetadataOffset, clock.monotonic(), heartbeat.isConnected);
         sessions.setCapacity(brokerId, { maxReplicas, isDiskFull });
       }
       const decision = decideHeartbeat(image, heartbeat, sessions, schema);
@@ -134,6 +146,18 @@ export class ActiveControllerService {
       }
       return decision;
     }, done);
+  }
+
+  /**
+   * A broker can restart before its address is checked, or behind a proxy that accepts every connection. The lock on
+   * its log directory then proves the end of the old process. The closed connections rule out a copy of that directory.
+   */
+  #isRestartOf(existing: BrokerRegistration, { incarnationId, logDirs }: BrokerRegistrationRequest): boolean {
+    return (
+      incarnationId !== existing.incarnationId &&
+      logDirs.some((directoryId) => existing.logDirs.includes(directoryId)) &&
+      this.#options.crashes.stateOf(existing.id, existing.epoch) !== 'unknown'
+    );
   }
 
   #change<Response>(
@@ -163,6 +187,7 @@ export class ActiveControllerService {
     );
     this.#scheduleSessionCheck(now);
     this.#balance.begin(term);
+    this.#fenceCrashedBrokers();
   }
 
   /**
@@ -199,24 +224,31 @@ export class ActiveControllerService {
     const late = now - lastCheck - delayMs;
     // This process was stalled: heartbeats that arrived in the meantime have not been processed yet.
     if (late > this.#checkMs) active.sessions.extend(late);
-    for (const { brokerId, brokerEpoch } of active.sessions.expired(now)) {
-      this.#fence(active, brokerId, brokerEpoch);
-    }
+    for (const session of active.sessions.expired(now)) this.#fence(active, session);
     this.#scheduleSessionCheck(now);
   }
 
-  #fence({ term, sessions }: ActiveTerm, brokerId: number, brokerEpoch: number): void {
+  /** Leaves timeouts to `#checkSessions`, which knows whether this process was stalled. */
+  #fenceCrashedBrokers(): void {
+    const active = this.#active;
+    if (active === null) return;
+    const { crashes, clock } = this.#options;
+    active.sessions.expire((brokerId, brokerEpoch) => crashes.stateOf(brokerId, brokerEpoch) === 'ended');
+    for (const session of active.sessions.expired(clock.monotonic())) {
+      if (session.hasCrashed) this.#fence(active, session);
+    }
+  }
+
+  #fence({ term, sessions }: ActiveTerm, { brokerId, brokerEpoch, hasCrashed }: ExpiredSession): void {
     const broker = term.writtenImage.brokers.get(brokerId);
     if (broker?.epoch !== brokerEpoch || broker.fenced) {
       sessions.close(brokerId, brokerEpoch);
       return;
     }
     const { schema, config, log } = this.#options;
-    log.warn('Fencing broker: session timed out', {
-      brokerId,
-      brokerEpoch,
-      sessionTimeoutMs: config.values['broker.session.timeout.ms'],
-    });
+    const sessionTimeoutMs = config.values['broker.session.timeout.ms'];
+    if (hasCrashed) log.warn(CRASH_MESSAGE, { brokerId, brokerEpoch });
+    else log.warn('Fencing broker: session timed out', { brokerId, brokerEpoch, sessionTimeoutMs });
     term.change(
       (image) => fenceBroker(image, brokerId, brokerEpoch, schema),
       () => {},

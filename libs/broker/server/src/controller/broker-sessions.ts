@@ -5,6 +5,7 @@
  *     `open`      starts a session: a broker registers, or another controller takes over
  *     `touch`   a heartbeat renews the session
  *     `extend`    the controller itself was stalled, so no session may expire because of that (F27)
+ *     `expire`    the broker has crashed, so its session ends before the timeout
  *     `close`     the broker was fenced or unregistered
  *
  * A session belongs to one broker epoch, so that requests of an earlier incarnation cannot keep a later one alive.
@@ -14,11 +15,16 @@ import type { BrokerCapacities, BrokerCapacity } from '@seatlog/metadata-quorum'
 export interface ExpiredSession {
   readonly brokerId: number;
   readonly brokerEpoch: number;
+  /** False if the session has timed out. */
+  readonly hasCrashed: boolean;
 }
 
 interface Session {
   readonly brokerEpoch: number;
   lastContactMs: number;
+  hasCrashed: boolean;
+  /** Whether the connection of the last heartbeat is still open. */
+  isConnected: () => boolean;
   /** Metadata offset of the last heartbeat; -1 before the first. */
   metadataOffset: number;
   /** End offset of the metadata log when the controlled shutdown began; null if none is in progress. */
@@ -42,16 +48,21 @@ export class BrokerSessions {
       this.#sessions.set(brokerId, {
         brokerEpoch,
         lastContactMs: now,
+        hasCrashed: false,
+        isConnected: () => false,
         metadataOffset: -1,
         shutdownOffset: null,
       });
     }
   }
 
-  touch(brokerId: number, brokerEpoch: number, metadataOffset: number, now: number): void {
+  touch(brokerId: number, brokerEpoch: number, metadataOffset: number, now: number, isConnected: () => boolean): void {
     this.open(brokerId, brokerEpoch, now);
     const session = this.#sessions.get(brokerId);
-    if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, metadataOffset);
+    if (session === undefined) return;
+    session.metadataOffset = Math.max(session.metadataOffset, metadataOffset);
+    session.hasCrashed = false;
+    session.isConnected = isConnected;
   }
 
   setCapacity(brokerId: number, capacity: BrokerCapacity): void {
@@ -63,6 +74,13 @@ export class BrokerSessions {
     return new Map(
       [...this.#sessions].flatMap(([id, { capacity }]) => (capacity === undefined ? [] : [[id, capacity]])),
     );
+  }
+
+  /** Expires the sessions of the brokers that have crashed, unless their heartbeats still have a connection. */
+  expire(hasCrashed: (brokerId: number, brokerEpoch: number) => boolean): void {
+    for (const [brokerId, session] of this.#sessions) {
+      if (hasCrashed(brokerId, session.brokerEpoch) && !session.isConnected()) session.hasCrashed = true;
+    }
   }
 
   close(brokerId: number, brokerEpoch: number): void {
@@ -92,7 +110,7 @@ export class BrokerSessions {
   expired(now: number): readonly ExpiredSession[] {
     return [...this.#sessions]
       .filter(([, session]) => this.#isExpired(session, now))
-      .map(([brokerId, { brokerEpoch }]) => ({ brokerId, brokerEpoch }));
+      .map(([brokerId, { brokerEpoch, hasCrashed }]) => ({ brokerId, brokerEpoch, hasCrashed }));
   }
 
   /** Returns true if a later heartbeat overtook this one: a broker's metadata offset never decreases. */
@@ -114,6 +132,6 @@ export class BrokerSessions {
   }
 
   #isExpired(session: Session, now: number): boolean {
-    return now - session.lastContactMs >= this.#timeoutMs;
+    return session.hasCrashed || now - session.lastContactMs >= this.#timeoutMs;
   }
 }

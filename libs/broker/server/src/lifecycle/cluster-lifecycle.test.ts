@@ -38,10 +38,12 @@ describe('brokers that start', () => {
     expect(cluster.registration(1)?.fenced).toBe(false);
   });
 
-  it('F23: wait until their previous session has expired', async () => {
+  it('F23: wait until their previous session has expired, if nothing proves the end of that process', async () => {
     await using cluster = await new SeatsCluster().startAll();
     const passed = timeOf(cluster);
+    // The new process has another log directory, and takes over the address before the controller checks it.
     cluster.kill(2);
+    cluster.wipe(2);
     await cluster.start([2]);
     expect(passed()).toBeGreaterThanOrEqual(SESSION_MS - 1000);
     expect(cluster.messages(2)).toContainEqual(expect.stringContaining('DUPLICATE_BROKER_REGISTRATION'));

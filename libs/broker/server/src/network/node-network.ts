@@ -141,6 +141,10 @@ class SocketStream implements ByteStream {
     return descriptorOf(this.#socket);
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#socket.remoteAddress;
+  }
+
   resume(): void {
     this.#socket.resume();
   }

@@ -18,6 +18,7 @@ import { nodeRoles } from '../config/node-roles.ts';
 import { ActiveControllerService } from '../controller/active-controller-service.ts';
 import { ControllerChannel } from '../controller/controller-channel.ts';
 import { readControllerFeatures } from '../controller/controller-features.ts';
+import { CrashDetector } from '../controller/crash-detector.ts';
 import { controllerHandlers } from '../controller/handlers/index.ts';
 import { LocalController } from '../controller/local-controller.ts';
 import type { Logger } from '../logger.ts';
@@ -53,6 +54,7 @@ export class QuorumMember {
   readonly quorum: RaftManager;
   readonly #options: QuorumMemberOptions;
   readonly #network: PeerNetwork;
+  readonly #crashes: CrashDetector;
   readonly #controller: ActiveControllerService | null = null;
   readonly #localController: LocalController | null = null;
   readonly #server: SocketServer | null = null;
@@ -76,12 +78,15 @@ export class QuorumMember {
       },
       fatal,
     });
+    this.#crashes = new CrashDetector({ ...ports, quorum: this.quorum, config });
+    this.#crashes.onEnded((nodeId) => this.quorum.handleCrash(nodeId));
     const { isController, controllerListeners } = nodeRoles(values);
     if (!isController) return;
     const { schema } = topicCreation;
     this.#controller = new ActiveControllerService({
       ...ports,
       quorum: this.quorum,
+      crashes: this.#crashes,
       config,
       schema,
       log,
@@ -132,12 +137,14 @@ export class QuorumMember {
   async start(): Promise<readonly BoundListener[]> {
     const bound = (await this.#server?.listen()) ?? [];
     this.quorum.start();
+    this.#crashes.start();
     this.#server?.serve();
     return bound;
   }
 
   async stop(): Promise<void> {
     await new Promise<void>((resolve) => this.quorum.stop(resolve));
+    this.#crashes.stop();
     this.#controller?.stop();
     const server = this.#server;
     if (server === null) return;
@@ -149,6 +156,7 @@ export class QuorumMember {
     this.#server?.stopAccepting();
     this.#server?.closeAll();
     this.quorum.abandon();
+    this.#crashes.stop();
     this.#controller?.stop();
   }
 }

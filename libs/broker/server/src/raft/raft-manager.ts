@@ -137,6 +137,11 @@ export class RaftManager implements MetadataQuorum {
     this.#driver.start();
   }
 
+  /** Called when the process of another node has ended. */
+  handleCrash(nodeId: number): void {
+    this.#driver.enqueue({ type: 'node-crashed', nodeId });
+  }
+
   /** Called by a broker once its replicas are loaded. Errors thrown by `apply` are fatal for the node. */
   attach(apply: ImageListener): void {
     this.#metadataLoader.attach(apply);

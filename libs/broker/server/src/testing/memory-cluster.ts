@@ -320,7 +320,7 @@ export function clientPort(id: number): number {
   return CLIENT_PORTS + id;
 }
 
-function controllerPort(id: number): number {
+export function controllerPort(id: number): number {
   return CONTROLLER_PORTS + id;
 }
 

@@ -2,12 +2,23 @@
  * Cuts single directions of the network between nodes. An open connection keeps data that is sent into a cut, and
  * delivers it after the cut is healed, like TCP; the end of a connection is delayed in the same way. New connections
  * fail while a direction between the two nodes is cut. Clients are not affected.
+ *
+ * Connections can also be reset, and an address can stop accepting new ones while the open ones continue.
  */
 import type { ByteStream, ConnectAddress, ConnectingReceiver, Network } from '@seatlog/runtime';
 
-const nowhere: ByteStream = { resume: () => {}, pause: () => {}, write: () => {}, destroy: () => {} };
+export const nowhere: ByteStream = { resume: () => {}, pause: () => {}, write: () => {}, destroy: () => {} };
+
+interface OpenConnection {
+  readonly from: number;
+  readonly to: number;
+  readonly reset: () => void;
+}
 
 export class NetworkCuts {
+  /** Nodes whose addresses are silent for new connections, as with a full accept queue or a removed container. */
+  readonly silent = new Set<number>();
+  readonly #open = new Set<OpenConnection>();
   readonly #cut = new Set<string>();
   /** Data that waits for the cuts to heal, in the order in which it was sent. */
   readonly #delayed: (() => void)[] = [];
@@ -22,6 +33,11 @@ export class NetworkCuts {
       this.cut(node, other);
       this.cut(other, node);
     }
+  }
+
+  /** Ends the connections that `isAffected` selects, as a proxy or a firewall does. Both sides see that. */
+  reset(isAffected: (from: number, to: number) => boolean): void {
+    for (const { from, to, reset } of [...this.#open]) if (isAffected(from, to)) reset();
   }
 
   heal(): void {
@@ -45,12 +61,23 @@ export class NetworkCuts {
     address: ConnectAddress,
     receiver: ConnectingReceiver,
   ): ByteStream {
-    if (this.#isCut(node, other) || this.#isCut(other, node)) return nowhere;
+    if (this.#isCut(node, other) || this.#isCut(other, node) || this.silent.has(other)) return nowhere;
     let isDestroyed = false;
     const arrives = (action: () => void): void =>
       this.#pass(other, node, () => {
         if (!isDestroyed) action();
       });
+    const end = (): void => {
+      if (this.#open.delete(connection)) arrives(() => receiver.ended());
+    };
+    const connection: OpenConnection = {
+      from: node,
+      to: other,
+      reset: () => {
+        stream.destroy();
+        end();
+      },
+    };
     const stream = inner.connect(address, {
       memory: () => receiver.memory(),
       received: (memory, length) => {
@@ -59,8 +86,11 @@ export class NetworkCuts {
         const bytes = Uint8Array.from(memory.subarray(0, length));
         arrives(() => receiver.received(bytes, length));
       },
-      ended: () => arrives(() => receiver.ended()),
-      connected: () => arrives(() => receiver.connected()),
+      ended: end,
+      connected: () => {
+        if (!isDestroyed) this.#open.add(connection);
+        arrives(() => receiver.connected());
+      },
       refused: (reason) => arrives(() => receiver.refused(reason)),
     });
     return {
@@ -69,6 +99,7 @@ export class NetworkCuts {
       write: (parts, bytes, written) => this.#pass(node, other, () => stream.write(parts, bytes, written)),
       destroy: () => {
         isDestroyed = true;
+        this.#open.delete(connection);
         this.#pass(node, other, () => stream.destroy());
       },
     };

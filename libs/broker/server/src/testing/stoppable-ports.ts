@@ -97,8 +97,8 @@ export class StoppablePorts {
         const end: LocalEnd = { isDestroyed: false };
         const gated: ConnectingReceiver = {
           ...this.#receiver(receiver, end),
-          connected: () => this.#run(() => receiver.connected()),
-          refused: (reason) => this.#run(() => receiver.refused(reason)),
+          connected: () => this.#runWhileOpen(end, () => receiver.connected()),
+          refused: (reason) => this.#runWhileOpen(end, () => receiver.refused(reason)),
         };
         return this.#stream(inner.connect(address, gated), end);
       },
@@ -117,11 +117,14 @@ export class StoppablePorts {
     };
   }
 
+  #runWhileOpen(end: LocalEnd, action: () => void): void {
+    this.#run(() => {
+      if (!end.isDestroyed) action();
+    });
+  }
+
   #receiver(receiver: ByteReceiver, end: LocalEnd): ByteReceiver {
-    const run = (action: () => void): void =>
-      this.#run(() => {
-        if (!end.isDestroyed) action();
-      });
+    const run = (action: () => void): void => this.#runWhileOpen(end, action);
     return {
       memory: () => receiver.memory(),
       received: (memory, length) => {

@@ -8,8 +8,9 @@ import { defineControllerHandler } from '../../requests/handler.ts';
 export const brokerHeartbeat = defineControllerHandler(
   apis.brokerHeartbeat,
   ({ controller }) =>
-    (request, _context, respond) => {
-      controller.heartbeat(request, (outcome) => {
+    (request, context, respond) => {
+      const isConnected = (): boolean => context.isConnected();
+      controller.heartbeat({ ...request, isConnected }, (outcome) => {
         if (outcome.type === 'failed') {
           respond({ throttleTimeMs: 0, errorCode: outcome.errorCode, shouldShutDown: false });
           return;

@@ -45,6 +45,7 @@ export class ControllerHarness {
     const { quorum, schema, clock, random } = this;
     const options = {
       quorum,
+      crashes: { onEnded: () => {}, stateOf: () => 'unknown' as const, signOfLife: () => {} },
       config,
       schema,
       clock,
@@ -80,6 +81,7 @@ export class ControllerHarness {
           currentMetadataOffset: more.offset ?? this.quorum.image.lastOffset,
           wantFence: more.wantFence ?? false,
           wantShutDown: more.wantShutDown ?? false,
+          isConnected: () => true,
         },
         done,
       ),

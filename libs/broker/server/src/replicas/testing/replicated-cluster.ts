@@ -1,6 +1,7 @@
 /**
- * A `MemoryCluster` of brokers 1 to n and one controller, for tests of replication. Sessions outlast every test, so
- * only the test fences and unfences a broker. Requests do not advance the time, so that a test can see them wait.
+ * A `MemoryCluster` of brokers 1 to n and one controller, for tests of replication. Sessions outlast every test, and
+ * the controller cannot see a crash, so only the test fences and unfences a broker. Requests do not advance the time,
+ * so that a test can see them wait.
  */
 import assert from 'node:assert/strict';
 import { type Api, apis } from '@seatlog/kafka-protocol';
@@ -21,12 +22,14 @@ import {
 } from '@seatlog/metadata-quorum';
 import type { MemoryFileSystem } from '@seatlog/runtime/testing';
 import type { RunningBroker } from '../../broker.ts';
+import type { BrokerPorts } from '../../broker-ports.ts';
 import { controllerSchema } from '../../config/controller-schema.ts';
 import { loadConfig } from '../../config/load.ts';
 import { ClusterChecker } from '../../lifecycle/testing/cluster-checker.ts';
 import type { PeerOutcome } from '../../network/peer-channel.ts';
 import type { BrokerServices } from '../../requests/services.ts';
 import { MAX_TURNS, MemoryCluster, type MemoryClusterOptions } from '../../testing/memory-cluster.ts';
+import { nowhere } from '../../testing/network-cuts.ts';
 import {
   type Fetched,
   type FetchPosition,
@@ -45,6 +48,11 @@ export const CONTROLLER = 100;
 const SCHEMA = controllerSchema(loadConfig({}).config);
 const LONG_SESSIONS = { 'broker.heartbeat.interval.ms': '3600000', 'broker.session.timeout.ms': '7200000' };
 
+/** The only connections that a single controller opens are those on which it watches the brokers. */
+function withoutRouteToBrokers(ports: BrokerPorts): BrokerPorts {
+  return { ...ports, network: { ...ports.network, connect: () => nowhere } };
+}
+
 /** A request, and its result once there is one. */
 export interface Pending<Result> {
   result: Result | null;
@@ -57,7 +65,9 @@ export class ReplicatedCluster extends MemoryCluster {
   static start(brokers: number, options: Omit<MemoryClusterOptions, 'voters'> = {}): Promise<ReplicatedCluster> {
     const settings = { ...LONG_SESSIONS, ...options.settings };
     const ids = Array.from({ length: brokers }, (_, index) => index + 1);
-    return new ReplicatedCluster({ ...options, voters: [CONTROLLER], brokers: ids, settings }).startAll();
+    const wrapPorts = (id: number, ports: BrokerPorts): BrokerPorts =>
+      id === CONTROLLER ? withoutRouteToBrokers(ports) : (options.wrapPorts?.(id, ports) ?? ports);
+    return new ReplicatedCluster({ ...options, voters: [CONTROLLER], brokers: ids, settings, wrapPorts }).startAll();
   }
 
   /**

@@ -1,0 +1,99 @@
+/**
+ * Watches the processes whose crash this node must notice at once. Every node watches the voters, because one of them
+ * is its leader. A voter also watches the brokers, even while it is not the active controller. It can only see a crash
+ * on connections that it had before, and the crash of the controller is the one that makes it the next.
+ */
+import type { BrokerRegistration } from '@seatlog/metadata-quorum';
+import type { Clock, Network, Timers } from '@seatlog/runtime';
+import type { BrokerConfig } from '../config/broker-config.ts';
+import { interBrokerListener } from '../config/security-protocol.ts';
+import { type ListenerAddress, type ProcessState, ProcessWatch } from '../network/process-watch.ts';
+import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
+
+/** The epoch of a voter that is not watched as a broker. */
+const NO_BROKER_EPOCH = -1;
+
+export interface CrashDetectorOptions {
+  readonly quorum: MetadataQuorum;
+  readonly config: BrokerConfig;
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+export class CrashDetector {
+  readonly #options: CrashDetectorOptions;
+  readonly #watches = new Map<number, { readonly brokerEpoch: number; readonly watch: ProcessWatch }>();
+  readonly #listeners = new Set<(nodeId: number) => void>();
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: CrashDetectorOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#unsubscribe = this.#options.quorum.subscribe((image, previous) => {
+      if (image.brokers !== previous.brokers) this.#updateWatches();
+    });
+    this.#updateWatches();
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+    for (const { watch } of this.#watches.values()) watch.stop();
+    this.#watches.clear();
+  }
+
+  /** Calls `listener` when the process of a node has ended, and again after each check that confirms it. */
+  onEnded(listener: (nodeId: number) => void): void {
+    this.#listeners.add(listener);
+  }
+
+  stateOf(brokerId: number, brokerEpoch: number): ProcessState {
+    return this.#watchOf(brokerId, brokerEpoch)?.state ?? 'unknown';
+  }
+
+  signOfLife(brokerId: number, brokerEpoch: number): void {
+    this.#watchOf(brokerId, brokerEpoch)?.signOfLife();
+  }
+
+  #watchOf(brokerId: number, brokerEpoch: number): ProcessWatch | undefined {
+    const watched = this.#watches.get(brokerId);
+    return watched?.brokerEpoch === brokerEpoch ? watched.watch : undefined;
+  }
+
+  /** Each registration gets a new watch, so that the end of one process never counts against the next. */
+  #updateWatches(): void {
+    const { quorum, config } = this.#options;
+    const voterIds = quorum.voters.map(({ id }) => id);
+    const brokers = voterIds.includes(quorum.nodeId) ? quorum.image.brokers : new Map<number, BrokerRegistration>();
+    const nodeIds = new Set([...voterIds, ...brokers.keys()].filter((id) => id !== quorum.nodeId));
+    const epochOf = (nodeId: number): number => brokers.get(nodeId)?.epoch ?? NO_BROKER_EPOCH;
+    for (const [nodeId, { brokerEpoch, watch }] of this.#watches) {
+      if (nodeIds.has(nodeId) && brokerEpoch === epochOf(nodeId)) continue;
+      watch.stop();
+      this.#watches.delete(nodeId);
+    }
+    for (const nodeId of nodeIds.difference(this.#watches)) {
+      const watch = new ProcessWatch({
+        ...this.#options,
+        addresses: [...quorum.voters.filter(({ id }) => id === nodeId), ...this.#brokerAddress(brokers.get(nodeId))],
+        evidenceMs: config.values['broker.session.timeout.ms'],
+        onEnded: () => {
+          for (const listener of this.#listeners) listener(nodeId);
+        },
+      });
+      this.#watches.set(nodeId, { brokerEpoch: epochOf(nodeId), watch });
+    }
+  }
+
+  /**
+   * Returns the listener between the brokers, because one for clients, such as `localhost:9092`, may lead to another
+   * process from here. A node that is only a controller need not know its name, so brokers register it first.
+   */
+  #brokerAddress(broker: BrokerRegistration | undefined): readonly ListenerAddress[] {
+    const name = interBrokerListener(this.#options.config.values);
+    const endpoint = broker?.endpoints.find((candidate) => candidate.name === name) ?? broker?.endpoints[0];
+    return endpoint === undefined ? [] : [endpoint];
+  }
+}
