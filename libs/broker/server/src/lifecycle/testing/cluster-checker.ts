@@ -12,6 +12,8 @@ import {
   NO_LEADER,
   type PartitionImage,
 } from '@seatlog/metadata-quorum';
+import type { RunningBroker } from '../../broker.ts';
+import { CRASH_MESSAGE } from '../../controller/active-controller-service.ts';
 import type { RunningNode } from '../../node-options.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
 import type { MemoryCluster } from '../../testing/memory-cluster.ts';
@@ -27,6 +29,9 @@ export class ClusterChecker implements ObservedBrokers {
   readonly startingNodes = new Set<number>();
   /** Brokers whose disks may have lost records. */
   readonly lossyBrokers = new Set<number>();
+  /** Processes that have begun to close their listeners. */
+  readonly stopping = new Set<RunningNode | null>();
+  readonly networkFaults = new Set<'reset' | 'cut'>();
   readonly quorum: QuorumChecker;
   checks = 0;
   /** The latest image that any node has committed. */
@@ -125,7 +130,11 @@ export class ClusterChecker implements ObservedBrokers {
 
   #checkImage(image: MetadataImage): void {
     if (image.lastOffset <= this.image.lastOffset) return;
+    const { brokers } = this.image;
     this.image = image;
+    for (const { id, epoch, fenced } of image.brokers.values()) {
+      if (fenced && brokers.get(id)?.fenced === false) this.attempt(() => this.#checkFence(id, epoch));
+    }
     for (const { name, partitions } of image.topics.values()) {
       for (const partition of partitions) {
         const checker = this.partitions.getOrInsertComputed(
@@ -143,6 +152,16 @@ export class ClusterChecker implements ObservedBrokers {
         checker.checkMaximalIsr();
       }
     }
+  }
+
+  /** R14: only its timeout ends the session of a living broker. A reset and then a cut look exactly like a crash. */
+  #checkFence(id: number, epoch: number): void {
+    const running: (Partial<RunningBroker> & RunningNode) | undefined = this.#observed.get(id);
+    if (running?.brokerEpoch !== epoch || this.stopping.has(running) || this.networkFaults.size === 2) return;
+    const isTakenForCrashed = this.#cluster.nodes
+      .flatMap(({ logLines }) => logLines)
+      .some(({ msg, brokerId, brokerEpoch }) => msg === CRASH_MESSAGE && brokerId === id && brokerEpoch === epoch);
+    assert(!isTakenForCrashed, `a living broker is not fenced as crashed: broker ${id}`);
   }
 
   get #hasElr(): boolean {

@@ -65,6 +65,8 @@ export class Machine {
     this.#trace(`loses its ${type}`);
     this.#checker.forget(id);
     this.#cluster.kill(id, type);
+    // As with a container, the address may disappear with the process.
+    if (this.#random.oneIn(2)) this.#cluster.cuts.silent.add(id);
     // The promises of a start or a stop continue once more, and must not reach the disk.
     files.powerOffAfter(-1);
     this.#process.abort();
@@ -86,6 +88,7 @@ export class Machine {
   async stop(downMs: number): Promise<void> {
     const { signal } = this.#process;
     this.state = 'stopping';
+    this.#checker.stopping.add(this.node.running);
     await this.node.running?.stop().catch((error: unknown) => signal.aborted || this.#onFailure(error));
     if (signal.aborted) return;
     this.node.running = null;
@@ -98,6 +101,7 @@ export class Machine {
     this.#process = new AbortController();
     const { signal } = this.#process;
     files.crash({ type: 'process' });
+    this.#cluster.cuts.silent.delete(id);
     this.state = 'starting';
     this.needsRestart = false;
     this.#checker.startingNodes.add(id);

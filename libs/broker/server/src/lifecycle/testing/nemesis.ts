@@ -12,6 +12,7 @@ import { type Fault, PARTITIONS, pick, type Profile, TOPIC, TRIMMED_PARTITION } 
 const TIMEOUT_MS = 1000;
 const MAX_STALL_MS = 1000;
 const MAX_LEADERSHIP_MS = 400;
+const MAX_RESET_INTERVAL_MS = 700;
 
 export class Nemesis {
   readonly corruption: Corruption;
@@ -115,6 +116,7 @@ export class Nemesis {
       },
       cut: () => this.#cut(id, [pick(this.#random, others)], durationMs),
       isolate: () => this.#cut(id, others, durationMs),
+      reset: () => this.#reset(id, durationMs),
       'slow-disk': () => {
         victim.slowness = 2 + this.#random.below(20);
         this.#repairAfter(durationMs, () => (victim.slowness = 1));
@@ -145,11 +147,20 @@ export class Nemesis {
 
   #cut(id: number, others: readonly number[], durationMs: number): void {
     const { cuts } = this.#cluster;
+    this.#checker.networkFaults.add('cut');
     for (const other of others) {
       if (!this.#random.oneIn(4)) cuts.cut(id, other);
       if (!this.#random.oneIn(4)) cuts.cut(other, id);
     }
     this.#repairAfter(durationMs, () => cuts.heal());
+  }
+
+  /** Resets all connections of a living node again and again. */
+  #reset(id: number, durationMs: number): void {
+    this.#checker.networkFaults.add('reset');
+    this.#cluster.cuts.reset((from, to) => from === id || to === id);
+    const pauseMs = 1 + this.#random.below(MAX_RESET_INTERVAL_MS);
+    if (pauseMs < durationMs) this.#repairAfter(pauseMs, () => this.#reset(id, durationMs - pauseMs));
   }
 
   /** Fails the next write or sync. */

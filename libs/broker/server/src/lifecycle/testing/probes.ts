@@ -10,7 +10,7 @@ import { silentLogger } from '../../logger.ts';
 import type { PeerChannel } from '../../network/peer-channel.ts';
 import { peerChannel } from '../../network/peer-connections.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
-import { clientPort, type MemoryCluster } from '../../testing/memory-cluster.ts';
+import { clientPort, controllerPort, type MemoryCluster } from '../../testing/memory-cluster.ts';
 import { GROUP } from './clients.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 import { PARTITIONS, pick, TOPIC } from './profile.ts';
@@ -22,13 +22,16 @@ export class Probes {
   /** Not that of the operator, whose requests would wait behind a commit. */
   readonly #channel: PeerChannel;
   readonly #checker: ClusterChecker;
+  readonly #cluster: MemoryCluster;
   readonly #random: SeededRandom;
   readonly #producerIds = new Set<number>();
   /** The offsets of `OWN_GROUP`, which only grow. */
   readonly #offsets = { sent: 0, acknowledged: -1 };
   #isBusy = false;
 
-  constructor({ network, clock }: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
+  constructor(cluster: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
+    const { network, clock } = cluster;
+    this.#cluster = cluster;
     this.#channel = peerChannel({
       name: 'probes',
       clientId: 'probes',
@@ -46,6 +49,7 @@ export class Probes {
     if (this.#isBusy) return;
     this.#isBusy = true;
     this.#probeReplica(broker)
+      .then(() => this.#probeController(broker))
       .then(() => this.#probeProducerId(broker))
       .then(() => this.#probeCoordinator())
       .catch((error: unknown) => this.#checker.errors.push(error))
@@ -96,6 +100,33 @@ export class Probes {
       [fetched?.logStartOffset, fetched?.highWatermark],
       [logStartOffset, highWatermark],
       'its offsets in a fetch',
+    );
+  }
+
+  /** Acts as an earlier process of a broker, and as a leader that has missed a change. */
+  async #probeController(brokerId: number): Promise<void> {
+    const controller = this.#cluster.running.find(({ id }) => this.#cluster.quorum(id).term !== null)?.id;
+    const { brokers, topics } = this.#checker.image;
+    const topic = topics.get(TOPIC);
+    const partition = topic?.partitions[pick(this.#random, PARTITIONS)];
+    if (controller === undefined || topic === undefined || partition === undefined) return;
+    const port = controllerPort(controller);
+    const epochOf = (id: number): number => brokers.get(id)?.epoch ?? 0;
+    const heartbeat = { brokerId, brokerEpoch: epochOf(brokerId) - 1, currentMetadataOffset: 2 ** 31 };
+    const request = { ...heartbeat, wantFence: true, wantShutDown: false };
+    const fenced = await this.#ask(controller, apis.brokerHeartbeat, 1, request, port);
+    assert(fenced?.errorCode !== ErrorCode.NONE, `a heartbeat with an outdated epoch is rejected: broker ${brokerId}`);
+
+    const { index, leader, leaderEpoch, partitionEpoch } = partition;
+    const epochs = { brokerEpoch: epochOf(leader), leaderEpoch, partitionEpoch };
+    const outdated = pick(this.#random, ['brokerEpoch', 'leaderEpoch', 'partitionEpoch'] as const);
+    epochs[outdated] -= 1;
+    const partitions = [{ ...epochs, partitionIndex: index, newIsr: [leader], leaderRecoveryState: 0 }];
+    const proposal = { ...epochs, brokerId: leader, topics: [{ topicId: topic.id, partitions }] };
+    const altered = await this.#ask(controller, apis.alterPartition, 2, proposal, port);
+    assert(
+      altered?.topics[0]?.partitions[0]?.errorCode !== ErrorCode.NONE,
+      `a proposal with an outdated epoch is rejected: ${outdated} of ${TOPIC}-${index}`,
     );
   }
 
@@ -167,8 +198,9 @@ export class Probes {
     api: Api<unknown, Response, Request, never>,
     version: number,
     body: NoInfer<Request>,
+    port = clientPort(broker),
   ): Promise<Response | undefined> {
-    const peer = { id: broker, host: 'memory', port: clientPort(broker) };
+    const peer = { id: port, host: 'memory', port };
     return new Promise((resolve) =>
       this.#channel.send(peer, api, version, body, { timeoutMs: 30_000 }, (outcome) =>
         resolve(outcome.type === 'response' ? outcome.response : undefined),

@@ -20,6 +20,7 @@ const FAULTS = [
   'pause',
   'cut',
   'isolate',
+  'reset',
   'slow-disk',
   'full-disk',
   'disk-error',

@@ -25,6 +25,7 @@ import { drawProfile, PARTITIONS, pick, type Profile, TOPIC } from './profile.ts
 import { withChecks } from './request-checks.ts';
 
 const FAULTS_PER_SEED = 20;
+const PROBES_PER_FAULT = 3;
 const LAST_WRITE_ATTEMPTS = 5;
 const SAFE_DOWNGRADE = 2;
 const DEFECT = /"name":"(TypeError|RangeError|ReferenceError|AssertionError)"|LOG_INVARIANT_BROKEN/;
@@ -57,9 +58,12 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
     cluster.intercept = (id, request) => disturb(id, withChecks(checker, id, request));
     network.isFaulty = true;
     for (let count = 0; count < FAULTS_PER_SEED && checker.errors.length === 0; count += 1) {
-      await cluster.advance(random.below(profile.maxFaultIntervalMs));
+      const intervalMs = random.below(profile.maxFaultIntervalMs);
+      for (let probe = 0; probe < PROBES_PER_FAULT; probe += 1) {
+        probes.send(pick(random, profile.brokers));
+        await cluster.advance(intervalMs / PROBES_PER_FAULT);
+      }
       nemesis.inject();
-      probes.send(pick(random, profile.brokers));
       if (random.oneIn(8)) clients.replaceMember();
     }
     if (checker.errors.length > 0) return;

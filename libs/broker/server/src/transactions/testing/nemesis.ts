@@ -102,6 +102,7 @@ export class CoordinatorNemesis {
   }
 
   #disturbRequest(id: number, request: InterceptedRequest): void {
+    if (request.api === apis.consumerGroupHeartbeat && this.#random.oneIn(3)) this.#outdateEpoch(id, request);
     const delayMs = this.#random.below(MAX_DELAY_MS);
     const isLate = this.#random.oneIn(2) && canOvertake(request);
     const disconnects = this.#random.oneIn(2);
@@ -111,6 +112,15 @@ export class CoordinatorNemesis {
     if (isLate) this.#after(id, delayMs, postpone(request));
     else request.handle((response) => this.#after(id, delayMs, () => request.respond(response)));
     if (disconnects) request.context.closeConnection('closed by the nemesis');
+  }
+
+  /** Makes a heartbeat look like that of a member which has missed responses, so that its coordinator may fence it. */
+  #outdateEpoch(id: number, request: InterceptedRequest): void {
+    const heartbeat = request.body as RequestOf<typeof apis.consumerGroupHeartbeat>;
+    const memberEpoch = heartbeat.memberEpoch - 1 - this.#random.below(2);
+    if (memberEpoch <= 0) return;
+    this.#trace(`FAULT a heartbeat at ${id} has epoch ${memberEpoch} instead of ${heartbeat.memberEpoch}`);
+    Object.assign(heartbeat, { memberEpoch });
   }
 
   #after(id: number, delayMs: number, action: () => void): void {
