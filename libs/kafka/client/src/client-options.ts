@@ -13,7 +13,7 @@ export interface ClientOptions extends SecurityOptions {
   readonly requestTimeoutMs?: number;
   /**
    * Pause before the first retry in milliseconds. Doubles with each retry up to `retryBackoffMaxMs`, with ±20 %
-   * jitter. Default 100.
+   * jitter. It does not grow in the two seconds after a broker of a cluster has closed a connection. Default 100.
    */
   readonly retryBackoffMs?: number;
   /** Maximum pause between retries in milliseconds. Default 1000. */

@@ -8,6 +8,7 @@ import { KafkaClientError } from '../errors.ts';
 import type { BrokerConnection, ConnectionSettings } from '../network/broker-connection.ts';
 import { within, type TimeLimit } from '../time-limit.ts';
 import type { BrokerAddress } from './broker-addresses.ts';
+import { FailoverWatch } from './failover-watch.ts';
 import { ManagedConnection, type ManagedConnectionListener } from './managed-connection.ts';
 import { MetadataCache, type TopicMetadata } from './metadata-cache.ts';
 import {
@@ -17,7 +18,7 @@ import {
   type MetadataListener,
   type RefresherSettings,
 } from './metadata-refresher.ts';
-import { SilenceWatch } from './silence-watch.ts';
+import { SilenceWatch, type WatchedCluster } from './silence-watch.ts';
 import { TopicUsage } from './topic-usage.ts';
 
 /** If a broker has not connected after this time, the next one is tried in parallel. */
@@ -26,6 +27,7 @@ const CONTROL = 'control';
 
 export interface ClusterSettings extends ConnectionSettings, RefresherSettings {
   readonly bootstrap: readonly BrokerAddress[];
+  readonly isFailingOver?: () => boolean;
 }
 
 export class Cluster {
@@ -34,30 +36,42 @@ export class Cluster {
   readonly topics = new TopicUsage(this.metadata);
   readonly #refresher: MetadataRefresher;
   readonly #silence: SilenceWatch;
+  readonly #failover: FailoverWatch;
   readonly #connections = new Map<string, ManagedConnection>();
   readonly #bootstrap: readonly ManagedConnection[];
   #closed: KafkaClientError | null = null;
 
   constructor(settings: ClusterSettings) {
+    const { initialMs, maxMs } = settings.retryBackoff;
+    const isFailingOver = (): boolean => this.#failover.isFailingOver;
     this.settings = {
       ...settings,
+      retryBackoff: {
+        initialMs,
+        get maxMs() {
+          return isFailingOver() ? Math.min(initialMs, maxMs) : maxMs;
+        },
+      },
+      isFailingOver,
+      onLost: (connection) => this.#failover.onLost(connection),
       onWaiting: (overdueAt) => this.#silence.expect(overdueAt),
       onTimeout: (connection, waitedMs) => this.#silence.onTimeout(connection, waitedMs),
     };
     this.#bootstrap = settings.bootstrap.map((address) => new ManagedConnection(() => address, this.settings));
     this.#refresher = new MetadataRefresher(this.metadata, this.topics, settings, () => this.anyConnection());
-    this.#silence = new SilenceWatch(
-      {
-        metadata: this.metadata,
-        bootstrapCount: this.#bootstrap.length,
-        connections: () => this.#managedConnections().flatMap(({ current }) => current ?? []),
-        isRefreshing: () => this.#refresher.isRunning,
-        requestRefresh: () => this.requestRefresh(),
-      },
-      settings.ports,
-    );
+    const watched: WatchedCluster = {
+      metadata: this.metadata,
+      bootstrapCount: this.#bootstrap.length,
+      connections: () => this.#managedConnections().flatMap(({ current }) => current ?? []),
+      isRefreshing: () => this.#refresher.isRunning,
+      requestRefresh: () => this.requestRefresh(),
+    };
+    this.#silence = new SilenceWatch(watched, settings.ports);
+    this.#failover = new FailoverWatch(watched, settings.ports.clock);
     this.onMetadata((failure) => {
-      if (failure === null) this.#silence.onMetadata();
+      if (failure !== null) return;
+      this.#silence.onMetadata();
+      this.#failover.onMetadata();
     });
   }
 
@@ -104,12 +118,14 @@ export class Cluster {
 
   /**
    * Returns a connection for short requests to any broker: a ready one, otherwise the first that connects. A broker with
-   * an overdue response comes last.
+   * an overdue response or a lost connection comes last.
    */
   async anyConnection(): Promise<BrokerConnection> {
     const known = [...this.metadata.brokers.keys()].map((id) => this.managedConnection(CONTROL, id));
     const candidates = [...known, ...this.#bootstrap];
-    const preferred = candidates.filter(({ address }) => !this.#silence.isSuspect(address));
+    const preferred = candidates.filter(
+      ({ address }) => !this.#silence.isSuspect(address) && !this.#failover.isSuspect(address),
+    );
     for (const { connection } of preferred.length > 0 ? preferred : candidates) {
       if (connection !== null) return connection;
     }

@@ -11,10 +11,12 @@ import type { BrokerAddress } from './broker-addresses.ts';
 import type { Warnings } from './warnings.ts';
 
 const RECONNECT_BACKOFF = { initialMs: 50, maxMs: 1000 };
+/** A request for a coordinator waits for this backoff before it looks the coordinator up again. */
+const FAILOVER_BACKOFF = { initialMs: 50, maxMs: 100 };
 /** One minute less than the default of Kafka's `connections.max.idle.ms`. */
 const MAX_IDLE_MS = 540_000;
 
-type Settings = ConnectionSettings & { readonly warnings: Warnings };
+type Settings = ConnectionSettings & { readonly warnings: Warnings; readonly isFailingOver?: () => boolean };
 
 export interface ManagedConnectionListener {
   drained(): void;
@@ -114,7 +116,8 @@ export class ManagedConnection {
           this.#failures += 1;
           this.#probesSasl = connection.mayRequireSasl || error.code === 'SECURITY_PROTOCOL_MISMATCH';
           const { clock, random } = this.#settings.ports;
-          this.#nextAttemptAt = clock.monotonic() + retryPauseMs(RECONNECT_BACKOFF, this.#failures, random.fraction());
+          const backoff = this.#settings.isFailingOver?.() === true ? FAILOVER_BACKOFF : RECONNECT_BACKOFF;
+          this.#nextAttemptAt = clock.monotonic() + retryPauseMs(backoff, this.#failures, random.fraction());
           this.#connection = null;
           reject(error);
           this.#listener?.closed(error);

@@ -55,6 +55,8 @@ export interface ConnectionSettings {
   readonly onWaiting?: (overdueAt: number) => void;
   /** Called before a timeout closes the connection, with the time that its request has waited. */
   readonly onTimeout?: (connection: BrokerConnection, waitedMs: number) => void;
+  /** Called when the other side closes a connection that has served a request. */
+  readonly onLost?: (connection: BrokerConnection) => void;
   readonly ports: Ports;
 }
 
@@ -238,6 +240,7 @@ export class BrokerConnection {
   #linkClosed(reason: Error | null): void {
     if (this.#state !== 'connecting') {
       this.#mayRequireSasl = !this.#hasServedRequest;
+      if (this.#state === 'ready' && this.#hasServedRequest) this.#settings.onLost?.(this);
       this.close(connectionClosed(this, reason));
       return;
     }

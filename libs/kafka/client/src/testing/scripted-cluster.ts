@@ -52,6 +52,8 @@ export class ScriptedCluster {
   readonly down = new Set<number>();
   /** Brokers that neither respond nor close or refuse a connection. The metadata lists them until they are `down` too. */
   readonly silent = new Set<number>();
+  /** Brokers that refuse new connections, while the metadata still lists them. */
+  readonly refusing = new Set<number>();
   readonly group = new ScriptedGroup();
   readonly connector: Connector;
   /** Offers other versions of an API to new connections, or none. */
@@ -141,7 +143,7 @@ export class ScriptedCluster {
     const brokerId =
       host === 'bootstrap' ? (this.brokerIds.find((id) => !this.down.has(id)) ?? 1) : Number(host.slice(7));
     const connection = new ScriptedConnection(this, brokerId, events);
-    if (this.down.has(brokerId) && !this.silent.has(brokerId))
+    if (this.refusing.has(brokerId) || (this.down.has(brokerId) && !this.silent.has(brokerId)))
       this.mockTime.schedule(this.latencyMs, () => connection.end());
     else this.#connections.add(connection);
     return connection;
