@@ -14,13 +14,18 @@
  * `consume` and `kcat` read the same records in each round, and the rows with `-first` read records that were just
  * written. Of those four, only `consume` runs without being named. The report has the CPU time that the reader used per
  * second: near 1 or above, the reader limits the rate, and not the brokers.
+ *
+ * `failover` kills each node in turn while a producer writes, and reports its highest latency. Each system then runs
+ * alone, with the default session timeout.
+ *
  * Uses the newest JDK. Needs Maven for the first run, and 8 GB of disk space. A run of all benchmarks leaves this one out.
  *
  * With the tools in separate JVMs, Seatlog's lead in writing can vanish.
  */
 import { repositoryRoot } from '@seatlog/local-stack';
-import { startKafka, startSeatlog } from './kafka/clusters.ts';
+import { type Cluster, startKafka, startSeatlog } from './kafka/clusters.ts';
 import { Contender, type Round } from './kafka/contender.ts';
+import { FAILOVER_PROPERTIES, measureFailovers } from './kafka/failover.ts';
 import { newestJdk } from './kafka/jdk.ts';
 import { KAFKA_VERSION, lacksMaven, startKafkaTools } from './kafka/kafka-tools.ts';
 import { type Workload, WORKLOADS } from './kafka/workloads.ts';
@@ -33,6 +38,7 @@ import { temporaryFolder } from './runner/temporary-folder.ts';
 const TOLERANCE = 0.03;
 /** Kafka's compilers can pause for ten rounds of reading, and then work for as many. */
 const MIN_STEADY_ROUNDS = 50;
+const FAILOVER = 'failover';
 
 type Pair = readonly [own: Round, peer: Round];
 
@@ -46,7 +52,7 @@ const { rows, rounds, 'max-warm-up': maxWarmUp, against } = readArguments('kafka
 
 function workloadOf(row: string): Workload {
   const workload = Object.entries(WORKLOADS).find(([name]) => name === row)?.[1];
-  return workload ?? refuse(`Unknown row ${row}. Available: ${Object.keys(WORKLOADS).join(', ')}.`);
+  return workload ?? refuse(`Unknown row ${row}. Available: ${[...Object.keys(WORKLOADS), FAILOVER].join(', ')}.`);
 }
 
 function compilerShare(rounds: readonly Round[]): number {
@@ -89,19 +95,41 @@ function cells({ own, peer, ratio }: Figure, format: (value: number) => string):
   return Number.isNaN(own) ? ['', ''] : [`${format(own)} / ${format(peer)}`, times(ratio)];
 }
 
-const selected = rows.map((row) => ({ row, workload: workloadOf(row) }));
+const selected = rows.filter((row) => row !== FAILOVER).map((row) => ({ row, workload: workloadOf(row) }));
 const jdk = newestJdk() ?? refuse('The comparison with Apache Kafka needs a JDK, version 17 or later.');
 if (lacksMaven()) refuse('The comparison with Apache Kafka needs Maven.');
 
 using folder = temporaryFolder('kafka');
 using tools = startKafkaTools(jdk.java);
-await using peerCluster = await (against === undefined
-  ? startKafka(`${folder.path}/peer`, tools)
-  : startSeatlog(against, `${folder.path}/peer`, against));
-await using ownCluster = await startSeatlog('Seatlog', `${folder.path}/own`, repositoryRoot);
-const ownContender = new Contender(ownCluster, tools, folder.path);
-const peerContender = new Contender(peerCluster, tools, folder.path);
-const contenders = [ownContender, peerContender];
+
+/** Seatlog, and then its peer. */
+const systems = [
+  (name: string, properties?: Record<string, string>): Promise<Cluster> =>
+    startSeatlog('Seatlog', `${folder.path}/own-${name}`, repositoryRoot, properties),
+  (name: string, properties?: Record<string, string>): Promise<Cluster> =>
+    against === undefined
+      ? startKafka(`${folder.path}/peer-${name}`, tools, properties)
+      : startSeatlog(against, `${folder.path}/peer-${name}`, against, properties),
+];
+
+async function measureFailover() {
+  const [ownMs = [], peerMs = []] = await Array.fromAsync(systems, async (start) => {
+    await using cluster = await start(FAILOVER, FAILOVER_PROPERTIES);
+    return await measureFailovers(cluster, tools, rounds);
+  });
+  return {
+    ownMs,
+    peerMs,
+    pauseMs: { own: median(ownMs), peer: median(peerMs), ratio: median(ownMs) / median(peerMs) },
+  };
+}
+
+const failover = rows.includes(FAILOVER) ? await measureFailover() : undefined;
+
+await using clusters = new AsyncDisposableStack();
+const contenders: Contender[] = [];
+for (const start of selected.length > 0 ? systems : [])
+  contenders.push(new Contender(clusters.use(await start('rows')), tools, folder.path));
 for (const contender of contenders) await contender.start();
 
 async function runPair(label: string, workload: Workload, index: number): Promise<Pair> {
@@ -171,10 +199,22 @@ const medians = table([
     ...cells(result.toolCores, micros),
   ]),
 ]);
-printReport(`Seatlog / ${peer} on Java ${jdk.version}, ${rounds} rounds\n\n${bestRounds}\n\n${medians}`, {
+const tables = [
+  ...(results.length === 0 ? [] : [bestRounds, medians]),
+  ...(failover === undefined
+    ? []
+    : [
+        table([
+          ['median', 'longest pause, ms', ''],
+          [FAILOVER, ...cells(failover.pauseMs, thousands)],
+        ]),
+      ]),
+];
+printReport([`Seatlog / ${peer} on Java ${jdk.version}, ${rounds} rounds`, ...tables].join('\n\n'), {
   benchmark: 'kafka',
   peer,
   java: jdk.version,
   rounds,
   results,
+  failover,
 });

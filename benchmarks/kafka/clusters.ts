@@ -10,10 +10,13 @@ export const NODES = 3;
 export interface Cluster extends AsyncDisposable {
   readonly name: string;
   readonly bootstrap: string;
+  readonly processes: readonly localStack.ManagedProcess[];
   readonly processIds: readonly number[];
 }
 
-const PROPERTIES = {
+type Properties = Readonly<Record<string, string>>;
+
+const PROPERTIES: Properties = {
   // A busy machine must not cause a failover.
   'broker.session.timeout.ms': '30000',
   'broker.heartbeat.interval.ms': '2000',
@@ -33,15 +36,20 @@ const JVM_OPTIONS = [
 ];
 
 /** Starts the brokers of an installed checkout. */
-export async function startSeatlog(name: string, dataDirectory: string, checkout: string): Promise<Cluster> {
+export async function startSeatlog(
+  name: string,
+  dataDirectory: string,
+  checkout: string,
+  properties = PROPERTIES,
+): Promise<Cluster> {
   const entry = path.resolve(checkout, 'libs/platform/local-stack/src/index.ts');
   const { startCluster, combinedNodes } = (await import(entry)) as typeof localStack;
-  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties: PROPERTIES });
+  const cluster = await startCluster({ dataDirectory, nodes: combinedNodes(NODES), properties });
   const processes = cluster.nodes.map((node) => node.process);
   return clusterOf(name, cluster.bootstrap, processes);
 }
 
-export async function startKafka(dataDirectory: string, tools: KafkaTools): Promise<Cluster> {
+export async function startKafka(dataDirectory: string, tools: KafkaTools, overrides = PROPERTIES): Promise<Cluster> {
   const { brokerProperties, freePort } = localStack;
   const nodes = [];
   for (let nodeId = 1; nodeId <= NODES; nodeId += 1) {
@@ -55,7 +63,7 @@ export async function startKafka(dataDirectory: string, tools: KafkaTools): Prom
     const name = `kafka-${node.nodeId}`;
     const logDirectory = path.join(dataDirectory, name);
     const file = `${logDirectory}.properties`;
-    const properties = { ...brokerProperties({ ...node, voters, logDirectory }), ...PROPERTIES };
+    const properties = { ...brokerProperties({ ...node, voters, logDirectory }), ...overrides };
     const lines = Object.entries(properties).map((property) => property.join('='));
     writeFileSync(file, lines.join('\n'));
     await tools.run('kafka.tools.StorageTool', ['format', `--cluster-id=${clusterId}`, '--config', file]);
@@ -87,6 +95,7 @@ function clusterOf(name: string, bootstrap: string, processes: readonly localSta
   return {
     name,
     bootstrap,
+    processes,
     processIds: processes.map(({ pid }) => pid),
     async [Symbol.asyncDispose]() {
       for (const process of processes) process.kill();
