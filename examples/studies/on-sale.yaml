@@ -31,8 +31,16 @@ questions:
     fault: [hold-followers@11s, kill-leader]
     threshold: [confirmP50Ms<15s, failedBuyerShare<50%]
 
+  # The other brokers notice a crash at once.
   failover:
     question: What does a killed leader cost at the peak?
     brokers: 3
     fault: kill-leader@4s
+    threshold: [noTicketMs<2s, confirmP99Ms<4s]
+
+  # A frozen leader might only be slow, so they wait for its session timeout of five seconds.
+  silence:
+    question: What does a frozen leader cost at the peak?
+    brokers: 3
+    fault: pause-leader@4s
     threshold: [noTicketMs<10s, confirmP50Ms<15s, failedBuyerShare<50%]

@@ -1,6 +1,7 @@
 # A broker that shuts down has its partitions moved without waiting for the followers, so acks=1 can lose records even
-# then (KAFKA-20554). The controller notices a dead or paused broker only when its session expires. A paused leader that
-# resumes acknowledges waiting requests with acks=1 before it learns of its successor.
+# then (KAFKA-20554). The controller notices a killed broker at once, because its kernel closes its connections. A paused
+# broker is only silent, so its session must expire. When it resumes, it acknowledges waiting requests with acks=1 before
+# it learns of its successor.
 question: How long do writes stop when a leader is shut down, killed or paused, and is a clean shutdown safe?
 fault: [stop-leader, kill-leader, pause-leader]
 acks: [1, all]

@@ -126,7 +126,7 @@ function notes(cells: readonly Settings[]): readonly string[] {
     cells.some(({ rate }) => rate === 'max') &&
       'At the maximum rate, a measurement ends early once it has written 1 GB.',
     hasFaults &&
-      `The session timeout of ${sessions} s determines most of the failover time. Requests time out after ${FAULT_REQUEST_TIMEOUT_MS / 1000} s.`,
+      `A crash is noticed at once, and a silent broker after the session timeout of ${sessions} s. Requests time out after ${FAULT_REQUEST_TIMEOUT_MS / 1000} s.`,
     hasProxies && 'All traffic goes through proxies, so the speeds cannot be compared with those of other runs.',
     hasSeparateController && 'The controller is a separate process, so faults of brokers do not affect it.',
   ].filter((note) => note !== false);

@@ -5,7 +5,7 @@ import { DROPPED_RESPONSES, type FaultTarget } from './fault-target.ts';
 
 /** Fetch, Vote, BeginQuorumEpoch, AlterPartition, BrokerRegistration, BrokerHeartbeat. */
 const INTER_BROKER_API_KEYS = [1, 52, 53, 56, 62, 63] as const;
-/** Maximum downtime of a killed node, in session timeouts. Short downtimes end before the broker is fenced. */
+/** Maximum downtime of a killed node, in session timeouts. Short downtimes end while the others still take over. */
 const MAX_DOWNTIME_SESSIONS = 2;
 /** Maximum downtime of a single node. No other node could detect its failure. */
 const MAX_SINGLE_NODE_DOWNTIME_MS = 300;

@@ -15,6 +15,10 @@ export function FailoverSteps({ view, failover }: { readonly view: PartitionView
   const candidates = view.isr.filter((id) => id !== oldLeader.brokerId);
   const start = leaderOf(view)?.epochs.find(({ epoch }) => epoch === elected?.leaderEpoch)?.startOffset;
   const hasReturned = rejoined !== undefined || truncated !== undefined;
+  const waiting =
+    oldLeader.status === 'down' && view.controller !== 'unknown'
+      ? 'The controller notices a crash at once, because the connections of the broker close.'
+      : 'The controller waits for its heartbeat until the session expires.';
   const untouched =
     view.controller === 'unknown' ? "Kafka's protocol does not report truncations." : 'It had nothing to truncate.';
   return (
@@ -22,7 +26,7 @@ export function FailoverSteps({ view, failover }: { readonly view: PartitionView
       <Steps>
         <Step title={`${old} is fenced`} isDone={removed !== undefined}>
           {removed === undefined
-            ? 'The controller waits for its heartbeat until the session expires.'
+            ? waiting
             : `It has left the in-sync set${removed.cause === null ? '' : `, because ${causeTexts[removed.cause]}`}.`}
         </Step>
         <Step

@@ -26,10 +26,11 @@ export function findingOf(view: PartitionView, failover: Failover | null): Findi
     ];
   }
   if (!isServing(leader)) {
+    const when = leader.status === 'down' ? 'As soon as the crash is noticed' : 'When its session expires';
     const next =
       replicas.length === 1
         ? 'There is no other replica that could take over.'
-        : 'When its session expires, the controller elects another replica from the in-sync set.';
+        : `${when}, the controller elects another replica from the in-sync set.`;
     return [
       `Broker ${leader.brokerId}, the leader, is ${statusTexts[leader.status]}`,
       `Nothing can be written or read. ${next}`,
@@ -116,7 +117,7 @@ const actionTexts: Readonly<Record<StageAction['action'], string>> = {
 export const causeTexts: Readonly<Record<IsrChangeCause, string>> = {
   lag: 'it has lagged for too long',
   'caught-up': 'it has caught up',
-  fenced: 'its session has expired',
+  fenced: 'its session has ended',
   stopping: 'it is shutting down',
   restarted: 'it has restarted',
   offline: 'its log has failed',
