@@ -125,9 +125,9 @@ export class ServiceTrial extends SaleTrial {
     // A service may keep its idempotency keys in Redis.
     const keepsKeys = !saleFaults(this.settings).some((fault) => victimOf(fault) === 'redis' && fault.type !== 'pause');
     const place = (claim: Claim) => this.generator.call('order', claim, RECOVERY_MS);
-    const { orders, failures } = await askAgain(sold, place, keepsKeys);
+    const answers = await askAgain(sold, place, keepsKeys);
     const limits = { waitMs: RECOVERY_MS, silenceMs: RECOVERY_MS, signal };
-    return { failures, orders: await readOrders(orders, this.#readStatus, limits) };
+    return { ...answers, orders: await readOrders(answers.orders, this.#readStatus, limits) };
   }
 
   readonly #readStatus: ReadStatus = async ({ orderId, seatIds }) => {

@@ -13,6 +13,7 @@ export interface Answers {
   /** The orders that competitors, and repeated requests, have newly got. */
   readonly orders: readonly SeenOrder[];
   readonly failures: readonly Failed[];
+  readonly hasRepeated: boolean;
 }
 
 /** For each of some confirmed orders, `repeats` its request, and then sends a competitor. */
@@ -23,7 +24,7 @@ export async function askAgain(
 ): Promise<Answers> {
   const confirmed = orders.filter(({ status, isOfRepeat }) => status === 'CONFIRMED' && !isOfRepeat);
   const sample = confirmed.filter((_, index) => index % Math.ceil(confirmed.length / MAX_SEATS) === 0);
-  const answers = { orders: [] as SeenOrder[], failures: [] as Failed[] };
+  const answers = { orders: [] as SeenOrder[], failures: [] as Failed[], hasRepeated: repeats };
   const ask = async (order: SeenOrder, firstId?: string): Promise<void> => {
     const id = await place({ buyer: order.userId, seat: Number(order.seatIds[0]), key: order.idempotencyKey });
     if (id === null || id === firstId) return;

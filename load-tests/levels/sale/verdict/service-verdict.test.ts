@@ -38,7 +38,11 @@ it.each<[Partial<ServiceFacts>, Partial<Rest>, string]>([
   [{ orders: [ann, order('ann', '2', 'CONFIRMED', 'bob')] }, {}, "1 order got the id of another buyer's order"],
   [{ failures: { FREE_SEAT_REFUSED: 1 } }, {}, 'In 1 case, the service refused a seat that no other buyer'],
   [{ failures: { RETRY_REFUSED: 2 } }, {}, 'In 2 cases, the service refused the retry'],
-  [{ afterFaults: { orders: [order('eve', '1', 'PENDING')], failures: [] } }, {}, 'came after the faults'],
+  [
+    { afterFaults: { orders: [order('eve', '1', 'PENDING')], failures: [], hasRepeated: true } },
+    {},
+    'came after the faults',
+  ],
 ])('L29 fails the check without claiming a loss: %#', (facts, rest, text) => {
   const { violations, verdict } = verdictOf(facts, rest);
   expect([violations, verdict.lost?.found]).toEqual([[expect.stringContaining(text)], 0]);
@@ -51,8 +55,9 @@ it('L29 calls an order lost if the log lacks it, whatever its status', () => {
 
 it('L29 names what it could not check', () => {
   const otherGroups = [{ id: 'mails', hasMembers: true, unread: null }];
-  expect(verdictOf({ unanswered: 3 }, { ...UNSEEN_LOG, otherGroups }).unchecked?.join('\n')).toMatch(
-    /needs "topic".*\n.*"group".*\n.*the group mails.*\n.*stored for 3 buyers/,
+  const afterFaults = { orders: [], failures: [], hasRepeated: false };
+  expect(verdictOf({ unanswered: 3, afterFaults }, { ...UNSEEN_LOG, otherGroups }).unchecked?.join('\n')).toMatch(
+    /needs "topic".*\n.*"group".*\n.*the group mails.*\n.*Redis.*\n.*stored for 3 buyers/,
   );
 });
 

@@ -102,6 +102,7 @@ function uncheckedOf({ rest, topic, unanswered, afterFaults }: ServiceFacts): st
       `which orders ${topic} has. Its records were only counted, because none contains a key, a buyer or a long id`,
     unread === null && `whether the workers have read each record. That needs "topic" and "group"${needs}`,
     ...idle.map(({ id }) => `the work of the group ${id}, which has not committed all of its records`),
+    afterFaults?.hasRepeated === false && 'whether a key still gets its first order after Redis has lost its data',
     unanswered > 0 && `whether an order was stored for ${counted(unanswered, 'buyer')} who got an error and no id`,
     `what the database holds, ${otherGroups === null ? 'other consumers' : 'consumers without a group'}, and a key that is reused for another order. The test sees an order only through status()`,
   ].flatMap((what) => (what ? `Not checked: ${what}.` : []));
