@@ -8,7 +8,7 @@
 import type { EventEmitter } from 'node:events';
 import { isIP } from 'node:net';
 import { peerTimers } from '@seatlog/runtime';
-import { Cluster, Redis, type RedisOptions } from 'ioredis';
+import { Cluster, type Command, Redis, type RedisOptions } from 'ioredis';
 import { isReply, replyCodeOf, SeatLockError, seatLockError } from './seat-lock-error.ts';
 
 /** 6.0 is the version of Ubuntu 22.04, and the first with RESP3. */
@@ -55,8 +55,7 @@ export async function connectRedis(options: RedisConnectionOptions): Promise<Red
   }).on('error', report);
   const prepare = (node: Redis): void => {
     sendServerName(node);
-    limitCommands(node, commandTimeout);
-    combineWrites(node);
+    wrapCommands(node, commandTimeout);
   };
   prepare(server);
   let redis: RedisClient = server;
@@ -105,9 +104,18 @@ function sendServerName({ options }: Redis): void {
   if (tls) options.tls = isIP(host) === 0 ? { servername: host } : {};
 }
 
-/** Replaces the options `commandTimeout` and `socketTimeout` of ioredis, which also fire when this process lags. */
-function limitCommands(redis: Redis, timeoutMs: number): void {
+function wrapCommands(redis: Redis, timeoutMs: number): void {
   const send = redis.sendCommand.bind(redis);
+  const startTimeout = commandTimeouts(redis, timeoutMs);
+  redis.sendCommand = (command, stream) => {
+    corkForThisTurn(redis);
+    startTimeout(command);
+    return send(command, stream);
+  };
+}
+
+/** Replaces the options `commandTimeout` and `socketTimeout` of ioredis, which also fire when this process lags. */
+function commandTimeouts(redis: Redis, timeoutMs: number): (command: Command) => void {
   const silenceMs = Math.ceil(timeoutMs * MAX_SILENT_TIMEOUTS);
   let isWatching = false;
   const closeIfSilent = (): void => {
@@ -120,27 +128,20 @@ function limitCommands(redis: Redis, timeoutMs: number): void {
       if (stream.bytesRead === bytesRead) stream.destroy(new Error(`No data for ${timeoutMs + silenceMs} ms`));
     });
   };
-  redis.sendCommand = (command, stream) => {
+  return (command) => {
     const cancel = peerTimers.schedule(timeoutMs, () => {
       command.reject(new Error('Command timed out'));
       closeIfSilent();
     });
     void command.promise.then(cancel, cancel);
-    return send(command, stream);
   };
 }
 
 /** Writes the commands of one turn of the event loop together, which saves system calls here and in Redis. */
-function combineWrites(redis: Redis): void {
-  const send = redis.sendCommand.bind(redis);
-  redis.sendCommand = (command, stream) => {
-    const socket = redis.status === 'ready' ? redis.stream : null;
-    if (socket?.writableCorked === 0) {
-      socket.cork();
-      setImmediate(() => socket.uncork());
-    }
-    return send(command, stream);
-  };
+function corkForThisTurn({ status, stream }: Redis): void {
+  if (status !== 'ready' || stream.writableCorked > 0) return;
+  stream.cork();
+  setImmediate(() => stream.uncork());
 }
 
 export function primariesOf(redis: RedisClient): readonly Redis[] {
