@@ -8,9 +8,6 @@ import { lockProblem, refusalOf } from './lock-problems.ts';
 import type { CheckedRequest, EarlierOrder, LockedOrder } from './order.ts';
 import { Catalogue, FormerResponses, SeatLimits } from './ports.ts';
 
-/** With the token of a basket that does not exist, the seat lock recognises a retry, but starts no new attempt. */
-const RETRY_ONLY = 'retry-only';
-
 /** A retry may change these fields. It must repeat all others, including any that is added to the request. */
 const MAY_CHANGE: readonly string[] = ['userId', 'name', 'email', 'basketToken', 'expectedTotal'];
 const COMPARED = Object.keys(reservationRequestSchema.shape).filter(
@@ -46,7 +43,7 @@ export class LockStep {
   }
 
   async #acquire(request: CheckedRequest): Promise<AcquireResult> {
-    const { command, entry, orderId, seatIds } = request;
+    const { command, entry, orderId, seatIds, mayStart } = request;
     const { eventId, sessionId, idempotencyKey } = command;
     const lock: AcquireRequest = {
       eventId,
@@ -55,7 +52,8 @@ export class LockStep {
       orderId,
       seatIds,
       fingerprint: fingerprintOf(request),
-      basketToken: request.mayStart ? command.basketToken : RETRY_ONLY,
+      mayStart,
+      basketToken: mayStart ? command.basketToken : undefined,
       prices: entry.prices,
     };
     const result = await command.timer.measure('lock', this.limits.acquire(request, lock));

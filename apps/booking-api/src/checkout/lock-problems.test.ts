@@ -30,7 +30,7 @@ it.each([
   const request = check(command, event);
   expect([request.mayStart, refusalOf(request, [], true)?.code]).toEqual([mayStart, refusal]);
   expect(refusalOf(request, [], false)).toBeNull();
-  expect(lockProblem({ type: 'basket-gone' }, request).code).toBe(withoutAttempt);
+  expect(lockProblem({ type: mayStart ? 'basket-gone' : 'not-started' }, request).code).toBe(withoutAttempt);
 });
 
 it('T10: locks nothing before the sale starts', () => {
@@ -53,7 +53,7 @@ it('P9: refuses the expected amount in another currency', () => {
 });
 
 it("asks for a place if it is not the buyer's turn", () => {
-  expect(lockProblem({ type: 'basket-gone' }, { ...check({}), mayStart: false }).code).toBe('PLACE_REQUIRED');
+  expect(lockProblem({ type: 'not-started' }, { ...check({}), mayStart: false }).code).toBe('PLACE_REQUIRED');
 });
 
 it('names the field or the seat that is refused', () => {

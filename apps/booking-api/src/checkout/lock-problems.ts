@@ -17,12 +17,21 @@ export function lockProblem(refusal: Refusal, request: CheckedRequest): BookingP
       return new BookingProblem('SEAT_MAP_WARMING');
     case 'over-limit':
       return holdLimitProblem(refusal);
+    case 'not-started':
+      return notStartedProblem(request);
     case 'basket-gone':
-      if (request.refusal?.code === 'VALIDATION') return request.refusal;
-      return new BookingProblem(request.mayStart || request.command.resumption ? 'BASKET_GONE' : 'PLACE_REQUIRED');
+      return new BookingProblem('BASKET_GONE');
     case 'taken':
       return takenProblem(refusal.seats.map(({ seatId }) => seatId));
   }
+}
+
+/** Names the reason for which step 1 has allowed only a retry. */
+function notStartedProblem({ refusal, command }: CheckedRequest): BookingProblem {
+  if (refusal?.code === 'VALIDATION') return refusal;
+  // The order has waited for its payment, and its seats have been released meanwhile.
+  if (command.resumption !== undefined) return new BookingProblem('BASKET_GONE');
+  return new BookingProblem('PLACE_REQUIRED');
 }
 
 export function holdLimitProblem({ holder: { type, maxSeats, includesBought } }: OverLimit): BookingProblem {

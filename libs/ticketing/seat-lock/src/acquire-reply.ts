@@ -27,6 +27,7 @@ export function parseAcquireReply(reply: unknown, context: AcquireContext): Acqu
       return { type, retryAfterMs: Number(rest[0]) };
     case 'mismatch':
     case 'not-loaded':
+    case 'not-started':
     case 'basket-gone':
       return { type };
     case 'over-limit':

@@ -35,6 +35,13 @@ describeTopologies('acquiring seats', { clusterTags: 'long' }, (topology) => {
     expect(won.filter(Boolean).length).toBeGreaterThan(1);
   });
 
+  it('continues an attempt for a request that may not start one', async () => {
+    const request = requestOf('ann', [SEAT]);
+    expect(await fixture.lock.acquire({ ...request, mayStart: false })).toEqual({ type: 'not-started' });
+    await fixture.lock.markUnknown(await acquired(fixture.lock, request));
+    expect(await fixture.lock.acquire({ ...request, mayStart: false })).toMatchObject({ type: 'resumed' });
+  });
+
   it('locks all seats of an order or none', async () => {
     await acquired(fixture.lock, requestOf('ann', [OTHER_SEAT]));
     expect(await fixture.lock.acquire(requestOf('bob', [SEAT, OTHER_SEAT, THIRD_SEAT]))).toEqual({

@@ -85,6 +85,7 @@ export class SlotLocks {
         limitsOf(holders),
         scope.seatSet,
         scope.role,
+        request.mayStart === false ? 0 : 1,
         pricesOf(request),
         ...seatIds.map(seatLabelOf),
       ],

@@ -22,6 +22,8 @@ export interface AcquireRequest {
   readonly seatIds: readonly string[];
   /** Basket of this buyer that is being paid for. */
   readonly basketToken?: string | undefined;
+  /** False if only a retry is allowed. Default true. */
+  readonly mayStart?: boolean;
   readonly holders?: readonly LimitedHolder[];
   /** The current prices. Seats from the basket and resumed attempts keep theirs. */
   readonly prices?: Pick<Prices, 'get'>;
@@ -79,6 +81,8 @@ export type AcquireResult =
   | { readonly type: 'in-flight'; readonly retryAfterMs: number }
   | { readonly type: 'mismatch' }
   | { readonly type: 'taken'; readonly seats: readonly TakenSeat[] }
+  /** The request is no retry, and may not start an attempt. */
+  | { readonly type: 'not-started' }
   /** None of the seats is in the basket: it has expired, or has been paid for. */
   | { readonly type: 'basket-gone' }
   | OverLimit

@@ -1,8 +1,8 @@
--- Locks all seats of an order or none, and claims its idempotency key.
+-- Locks all seats of an order or none, and claims its idempotency key. The script itself is at the end of the file. Above
+-- it are the first order, and then the three kinds of retry.
 --
 -- KEYS  changes, epochs, request, then one for each seat, then the holders whose locks are limited
--- ARGV  fingerprint, orderId, sessionId, token, claim, lockTtl, lease, requestTtl, basketToken or '', limits of
---       the holders, seatSet, role, current prices separated by "|" or '', then the label of each seat
+-- ARGV  the arguments that are named below, then the label of each seat
 --
 -- On a cluster, the script runs once for each section of the order. The role is 'first', 'first-without-basket' if a later
 -- section has seats of the basket, or 'later'. Only the first section selects the order to join.
@@ -15,74 +15,116 @@
 --   { 'mismatch' }                 the idempotency key belongs to another request
 --   { 'taken', label, 'H' | 'S' | 'B', ... }
 --   { 'over-limit', index }        this holder would have too many seats
+--   { 'not-started' }              it is no retry, and may not start an attempt
 --   { 'basket-gone' }              none of the seats is in this basket
 --   { 'not-loaded' }               the seats of the event are not loaded
-local fingerprint, order, session, token, claim = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
-local lock_ttl, lease, request_ttl = tonumber(ARGV[6]), tonumber(ARGV[7]), ARGV[8]
-local basket, limits, seat_set, role = ARGV[9], ARGV[10], ARGV[11], ARGV[12]
-local prices = fields(ARGV[13])
 local epochs_key, request_key = KEYS[2], KEYS[3]
-local labels, seat_keys = {}, {}
-for i = 14, #ARGV do
-  labels[#labels + 1] = ARGV[i]
-end
-for i = 1, #labels do
-  seat_keys[i] = KEYS[3 + i]
-end
-local locked_until, lease_until = now + lock_ttl, now + lease
+local fingerprint, order, session, token, claim, lock_ms, lease_ms, request_ttl, basket_token, limits, seat_set, role,
+  may_start, current_prices = unpack(ARGV)
+local labels = { unpack(ARGV, 15) }
+local first_holder_key = 4 + #labels
+local seat_keys = { unpack(KEYS, 4, first_holder_key - 1) }
+local locked_until, lease_until = now + lock_ms, now + lease_ms
 
-local function lease_left(deadline)
-  return is_too_far(deadline, lease) and 0 or deadline - now
-end
-
-local function hold(index, epoch, of_order, of_token)
-  local value = held(epoch, of_order, session, of_token, claim, locked_until, lease_until, seat_set, prices[index])
-  hold_seat(seat_keys[index], value, locked_until)
-end
-
--- Stores the attempt, and any further fields and values.
-local function remember(of_order, of_token, epochs, ...)
-  redis.call('HSET', request_key, 'fingerprint', fingerprint, 'state', 'open', 'claim', claim, 'token', of_token,
-    'lease', whole(lease_until), 'order', of_order, 'epochs', table.concat(epochs, '|'), 'prices',
-    table.concat(prices, '|'), ...)
-  redis.call('PEXPIRE', request_key, request_ttl)
-end
-
-local function attempt(outcome, of_order, of_token, epochs)
-  local result = { outcome, of_order, of_token, whole(locked_until), table.concat(prices, '|') }
-  for i = 1, #epochs do
-    result[#result + 1] = epochs[i]
+-- These have one entry for each label. A seat of the buyer's basket counts as free, because this order may take it. A seat
+-- that the buyer already has keeps its price.
+local seats, prices, last_epochs = {}, fields(current_prices), redis.call('HMGET', epochs_key, unpack(labels))
+local is_from_basket = false
+for i, value in ipairs(redis.call('MGET', unpack(seat_keys))) do
+  local seat = parse_seat(value)
+  local is_in_basket = seat.basket == basket_token and seat.session == session
+  local is_held = seat.kind == HELD and seat.session == session
+  if prices[i] and (is_in_basket or is_held) then
+    prices[i] = seat.price or prices[i]
   end
-  return result
+  seats[i] = is_in_basket and {} or seat
+  is_from_basket = is_from_basket or is_in_basket
+end
+
+-- An attempt has an order, a token, and the epoch of each seat.
+local function hold(i, attempt)
+  hold_seat(seat_keys[i], {
+    kind = HELD, epoch = tonumber(attempt.epochs[i]), order = attempt.order, session = session, token = attempt.token,
+    claim = claim, locked_until = locked_until, lease_until = lease_until, seat_set = seat_set, price = prices[i],
+  })
+end
+
+local function give_new_epoch(i, attempt)
+  attempt.epochs[i] = whole(next_epoch(last_epochs[i]))
+  redis.call('HSET', epochs_key, labels[i], attempt.epochs[i])
+end
+
+-- Stores the attempt under the idempotency key, with any further fields and values, and returns the result of the script.
+local function grant(outcome, attempt, ...)
+  local price_list = table.concat(prices, '|')
+  redis.call('HSET', request_key, 'fingerprint', fingerprint, 'state', 'open', 'claim', claim, 'token', attempt.token,
+    'lease', whole(lease_until), 'order', attempt.order, 'epochs', table.concat(attempt.epochs, '|'), 'prices', price_list,
+    ...)
+  redis.call('PEXPIRE', request_key, request_ttl)
+  return { outcome, attempt.order, attempt.token, whole(locked_until), price_list, unpack(attempt.epochs) }
+end
+
+-- The first request of an order.
+local function start_attempt()
+  if role == 'first' and may_start == '0' then
+    return { 'not-started' }
+  end
+  if role == 'first' and basket_token ~= '' and not is_from_basket then
+    return { 'basket-gone' }
+  end
+
+  local taken = {}
+  for i, seat in ipairs(seats) do
+    if seat.kind then
+      taken[#taken + 1] = labels[i]
+      taken[#taken + 1] = seat.kind
+    end
+  end
+  if #taken > 0 then
+    return { 'taken', unpack(taken) }
+  end
+
+  local over_limit = add_locks(first_holder_key, limits, labels, token .. '|' .. request_key, order, {})
+  if over_limit then
+    return { 'over-limit', over_limit }
+  end
+
+  local attempt = { order = order, token = token, epochs = {} }
+  for i = 1, #seats do
+    give_new_epoch(i, attempt)
+    hold(i, attempt)
+  end
+  return grant('acquired', attempt, unpack(basket_token ~= '' and { 'basket', basket_token } or {}))
 end
 
 -- Resumes an attempt whose outcome is unknown or whose request crashed, with the same order and token. Expired locks are
 -- renewed, with the same epoch unless another buyer has locked the seat since. Seats that another buyer holds now stay
 -- unchanged: the events may have been written, so the database decides who gets them.
-local function resume(outcome, of_order, of_token, epochs, values, counters)
+local function resume(outcome, attempt)
   local previous_until = 0
-  for i = 1, #labels do
-    local value = values[i] and fields(values[i])
-    if not value then
-      local last = tonumber(counters[i + 1]) or 0
-      if last > tonumber(epochs[i]) then
-        epochs[i] = whole(next_epoch(last))
-        redis.call('HSET', epochs_key, labels[i], epochs[i])
+  for i, seat in ipairs(seats) do
+    if not seat.kind then
+      if (tonumber(last_epochs[i]) or 0) > tonumber(attempt.epochs[i]) then
+        give_new_epoch(i, attempt)
       end
-      hold(i, epochs[i], of_order, of_token)
-    elseif value[1] == 'H' and value[3] == of_order then
-      previous_until = tonumber(value[7])
-      hold(i, epochs[i], of_order, of_token)
+      hold(i, attempt)
+    elseif seat.kind == HELD and seat.order == attempt.order then
+      previous_until = seat.locked_until
+      hold(i, attempt)
     end
   end
-  remember(of_order, of_token, epochs, 'previousUntil', whole(previous_until))
-  if outcome == 'joined' then
-    redis.call('HSET', request_key, 'joined', '1')
-  end
-  return attempt(outcome, of_order, of_token, epochs)
+  local joined = outcome == 'joined' and { 'joined', '1' } or {}
+  return grant(outcome, attempt, 'previousUntil', whole(previous_until), unpack(joined))
 end
 
--- Joins the parts that complete.lua has stored. Releases up to 0.3.0 have stored the field "response" instead.
+-- Returns the refusal for an attempt on which another request still works, or nil.
+local function in_flight(leased_until)
+  if leased_until > now and not is_too_far(leased_until, lease_ms) then
+    return { 'in-flight', whole(leased_until - now) }
+  end
+end
+
+-- Joins the parts that complete.lua has stored.
 local function read_response()
   local parts = {}
   repeat
@@ -92,112 +134,79 @@ local function read_response()
   return table.concat(parts)
 end
 
-local request = redis.call('HMGET', request_key, 'fingerprint', 'state', 'claim', 'token', 'lease', 'order', 'epochs',
-  'response', 'joined', 'prices', 'declined', 'reason')
-local values = redis.call('MGET', unpack(seat_keys))
-local counters = redis.call('HMGET', epochs_key, '#ready', unpack(labels))
-
--- The seats of the buyer's basket are available to this order. A seat that the buyer holds keeps its price.
-local is_from_basket = false
-for i = 1, #labels do
-  local value = values[i] and fields(values[i])
-  if value and value[1] == 'B' and value[3] == basket and value[4] == session then
-    values[i] = false
-    is_from_basket = true
-    prices[i] = prices[i] and (value[6] or prices[i])
-  elseif value and value[1] == 'H' and value[4] == session then
-    prices[i] = prices[i] and (value[10] or prices[i])
-  end
-end
-
-if request[1] then
-  if request[1] ~= fingerprint then
+-- A retry whose idempotency key is stored.
+local function repeat_request(request)
+  if request.fingerprint ~= fingerprint then
     return { 'mismatch' }
   end
-  if request[2] == 'done' then
-    return { 'completed', request[8] or read_response() }
+  if request.state == 'done' then
+    return { 'completed', request.response or read_response() }
   end
-  local left = lease_left(tonumber(request[5]))
-  if request[2] == 'open' and left > 0 and request[3] ~= claim then
-    return { 'in-flight', whole(left) }
+  local busy = request.state == 'open' and request.claim ~= claim and in_flight(tonumber(request.lease))
+  if busy then
+    return busy
   end
-  if request[10] and request[10] ~= '' then
-    prices = fields(request[10])
+  if request.prices and request.prices ~= '' then
+    prices = fields(request.prices)
   end
-  return resume(request[9] and 'joined' or 'resumed', request[6], request[4], fields(request[7]), values, counters)
+  local attempt = { order = request.order, token = request.token, epochs = fields(request.epochs) }
+  return resume(request.joined and 'joined' or 'resumed', attempt)
 end
 
-if request[11] == fingerprint then
-  return { 'declined', request[12] }
-end
-if not counters[1] then
-  return { 'not-loaded' }
+-- A retry with another idempotency key: the buyer already holds exactly these seats. Returns nil for any other request.
+local function join_own_attempt()
+  local first = seats[1]
+  if first.kind ~= HELD or first.session ~= session or first.seat_set ~= seat_set then
+    return nil
+  end
+  local attempt = { order = first.order, token = first.token, epochs = {} }
+  for i, seat in ipairs(seats) do
+    if seat.kind ~= HELD or seat.order ~= first.order then
+      return nil
+    end
+    attempt.epochs[i] = whole(seat.epoch)
+  end
+  local may_join = role ~= 'later' or first.order == order
+  return in_flight(first.lease_until) or may_join and resume('joined', attempt) or nil
 end
 
--- If the same buyer already holds exactly these seats under another idempotency key, this request joins that attempt.
-local first = values[1] and fields(values[1])
-local same_hold = first and first[1] == 'H' and first[4] == session and first[9] == seat_set
-local taken, held_epochs = { 'taken' }, {}
-local ours, sold_to_us = 0, 0
-for i = 1, #labels do
-  local value = values[i] and fields(values[i])
-  if value then
-    ours = ours + (value[3] == order and 1 or 0)
-    sold_to_us = sold_to_us + (value[3] == order and value[1] == 'S' and 1 or 0)
-    taken[#taken + 1] = labels[i]
-    taken[#taken + 1] = value[1]
-    held_epochs[i] = value[2]
-    same_hold = same_hold and value[1] == 'H' and value[3] == first[3]
-  else
-    same_hold = false
-  end
-end
-if same_hold then
-  local left = lease_left(tonumber(first[8]))
-  if left > 0 then
-    return { 'in-flight', whole(left) }
-  end
-  if role ~= 'later' or first[3] == order then
-    return resume('joined', first[3], first[5], held_epochs, values, counters)
-  end
-end
-
--- Some seats belong to this order, but its request is unknown: Redis has lost its data, and the sold seats were restored
--- from the database. The events were written, and the buyer may not have received the response. Seats that are not
--- recorded yet are locked again, unless another buyer holds one of them.
-if sold_to_us == #labels then
-  remember(order, token, held_epochs)
-  return attempt('sold', order, token, held_epochs)
-end
-if ours > 0 and 1 + 2 * ours == #taken then
-  for i = 1, #labels do
-    if not held_epochs[i] then
-      held_epochs[i] = whole(next_epoch(counters[i + 1]))
-      redis.call('HSET', epochs_key, labels[i], held_epochs[i])
+-- A retry whose idempotency key is unknown, although seats belong to its order: Redis has lost its data, and the sold seats
+-- were restored from the database. The events were written, and the buyer may not have received the response. Seats that are
+-- not recorded yet are locked again, unless another buyer holds one of them. Returns nil for any other request.
+local function recover_attempt()
+  local attempt, own_count, sold_count = { order = order, token = token, epochs = {} }, 0, 0
+  for i, seat in ipairs(seats) do
+    if seat.order == order then
+      attempt.epochs[i] = whole(seat.epoch)
+      own_count = own_count + 1
+      sold_count = sold_count + (seat.kind == SOLD and 1 or 0)
+    elseif seat.kind then
+      return nil
     end
   end
-  return resume('resumed', order, token, held_epochs, values, counters)
-end
-if basket ~= '' and role == 'first' and not is_from_basket then
-  return { 'basket-gone' }
-end
-if #taken > 1 then
-  return taken
+  if own_count == 0 then
+    return nil
+  end
+  if sold_count == #seats then
+    return grant('sold', attempt)
+  end
+  for i, seat in ipairs(seats) do
+    if not seat.kind then
+      give_new_epoch(i, attempt)
+    end
+  end
+  return resume('resumed', attempt)
 end
 
-local over_limit = add_locks(4 + #labels, limits, labels, token .. '|' .. request_key, order, {})
-if over_limit then
-  return { 'over-limit', over_limit }
+local request = read_hash(request_key,
+  { 'fingerprint', 'state', 'claim', 'token', 'lease', 'order', 'epochs', 'response', 'joined', 'prices', 'declined', 'reason' })
+if request.fingerprint then
+  return repeat_request(request)
 end
-
-local epochs, epochs_by_label = {}, {}
-for i = 1, #labels do
-  epochs[i] = whole(next_epoch(counters[i + 1]))
-  epochs_by_label[2 * i - 1], epochs_by_label[2 * i] = labels[i], epochs[i]
+if request.declined == fingerprint then
+  return { 'declined', request.reason }
 end
-redis.call('HSET', epochs_key, unpack(epochs_by_label))
-for i = 1, #labels do
-  hold(i, epochs[i], order, token)
+if not loaded_version then
+  return { 'not-loaded' }
 end
-remember(order, token, epochs, unpack(basket ~= '' and { 'basket', basket } or {}))
-return attempt('acquired', order, token, epochs)
+return join_own_attempt() or recover_attempt() or start_attempt()

@@ -3,17 +3,17 @@
 -- KEYS  changes, request, then one for each seat
 -- ARGV  claim, holdMs
 -- Returns 1, or 0 if another request has resumed the attempt.
-if redis.call('HGET', KEYS[2], 'claim') ~= ARGV[1] then
+local request_key, seat_keys = KEYS[2], { unpack(KEYS, 3) }
+local claim, hold_ms = unpack(ARGV)
+if redis.call('HGET', request_key, 'claim') ~= claim then
   return 0
 end
-redis.call('HSET', KEYS[2], 'state', 'unknown', 'lease', '0')
-local locked_until = now + ARGV[2]
-for i = 3, #KEYS do
-  local raw = redis.call('GET', KEYS[i])
-  local value = raw and fields(raw)
-  if value and value[1] == 'H' and value[6] == ARGV[1] then
-    value[7], value[8] = whole(locked_until), '0'
-    hold_seat(KEYS[i], table.concat(value, '|'), locked_until)
+redis.call('HSET', request_key, 'state', 'unknown', 'lease', '0')
+for _, key in ipairs(seat_keys) do
+  local seat = read_seat(key)
+  if seat.claim == claim then
+    seat.locked_until, seat.lease_until = now + hold_ms, 0
+    hold_seat(key, seat)
   end
 end
 return 1

@@ -2,10 +2,12 @@
 -- KEYS  binding
 -- ARGV  token, fingerprint, requestTtl
 -- Returns 1, or 0 if the key belongs to another request.
-local bound = redis.call('HVALS', KEYS[1])[1]
-if bound and bound ~= ARGV[2] then
+local binding_key = KEYS[1]
+local token, fingerprint, request_ttl = unpack(ARGV)
+local bound_fingerprint = redis.call('HVALS', binding_key)[1]
+if bound_fingerprint and bound_fingerprint ~= fingerprint then
   return 0
 end
-redis.call('HSET', KEYS[1], ARGV[1], ARGV[2])
-redis.call('PEXPIRE', KEYS[1], ARGV[3])
+redis.call('HSET', binding_key, token, fingerprint)
+redis.call('PEXPIRE', binding_key, request_ttl)
 return 1

@@ -4,16 +4,18 @@
 -- ARGV  claim, response, requestTtl, reference of the payment or ''
 -- Returns 1, or 0 if another request has resumed the attempt.
 local PART_BYTES = 64
-local request = redis.call('HMGET', KEYS[1], 'claim', 'fingerprint')
-if request[1] ~= ARGV[1] then
+local request_key = KEYS[1]
+local claim, response, request_ttl, payment_reference = unpack(ARGV)
+local owner, fingerprint = unpack(redis.call('HMGET', request_key, 'claim', 'fingerprint'))
+if owner ~= claim then
   return 0
 end
-local entries = { 'fingerprint', request[2], 'state', 'done', 'payment', ARGV[4] }
-for part = 1, math.ceil(#ARGV[2] / PART_BYTES) do
+local entries = { 'fingerprint', fingerprint, 'state', 'done', 'payment', payment_reference }
+for part = 1, math.ceil(#response / PART_BYTES) do
   entries[#entries + 1] = part
-  entries[#entries + 1] = string.sub(ARGV[2], (part - 1) * PART_BYTES + 1, part * PART_BYTES)
+  entries[#entries + 1] = string.sub(response, (part - 1) * PART_BYTES + 1, part * PART_BYTES)
 end
-redis.call('DEL', KEYS[1])
-redis.call('HSET', KEYS[1], unpack(entries))
-redis.call('PEXPIRE', KEYS[1], ARGV[3])
+redis.call('DEL', request_key)
+redis.call('HSET', request_key, unpack(entries))
+redis.call('PEXPIRE', request_key, request_ttl)
 return 1

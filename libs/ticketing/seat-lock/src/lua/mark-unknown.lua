@@ -2,8 +2,9 @@
 -- KEYS  request
 -- ARGV  claim
 -- Returns 1, or 0 if another request has resumed the attempt.
-if redis.call('HGET', KEYS[1], 'claim') ~= ARGV[1] then
+local request_key, claim = KEYS[1], ARGV[1]
+if redis.call('HGET', request_key, 'claim') ~= claim then
   return 0
 end
-redis.call('HSET', KEYS[1], 'state', 'unknown', 'lease', '0')
+redis.call('HSET', request_key, 'state', 'unknown', 'lease', '0')
 return 1

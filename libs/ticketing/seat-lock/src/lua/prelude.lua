@@ -1,20 +1,18 @@
 -- Precedes most scripts. KEYS[1] of a script that changes seats is the stream of changes.
 --
--- The value of a seat is a string with fields separated by "|":
---   held:         H|epoch|orderId|sessionId|token|claim|lockedUntil|leaseUntil|seatSet|price with a TTL
---   sold:         S|epoch|orderId|reservationId                                              without a TTL
---   in a basket:  B|0|basketToken|sessionId|lockedUntil|price                                with a TTL
--- A seat without a key is free.
+-- The value of a seat has the fields of SEAT_FIELDS, separated by "|". A seat without a key is free. The key of a seat that
+-- is held or in a basket expires at locked_until.
 --
--- epoch       Increases with every lock of the seat, and is also stored in the hash of epochs, which has no TTL.
--- token       Identifies the attempt. Stays the same when the attempt is resumed.
--- claim       Identifies the request that owns the attempt. Changes when another request resumes it, so that the
---             previous one can no longer release the seats.
--- leaseUntil  Until then, no other request can resume the attempt.
--- seatSet     Number of the seats of the order. On a cluster, their fingerprint, because a script sees only one section.
--- price       From the time at which the buyer got the seat. Missing if a release up to 0.2.0 has written the value.
+-- epoch        Increases with every lock of the seat, and is also stored in the hash of epochs, which has no TTL.
+-- token        Identifies the attempt. Stays the same when the attempt is resumed.
+-- claim        Identifies the request that owns the attempt. Changes when another request resumes it, so that the
+--              previous one can no longer release the seats.
+-- lease_until  Until then, no other request can resume the attempt.
+-- seat_set     Number of the seats of the order. On a cluster, their fingerprint, because a script sees only one section.
+-- basket       The token of the basket.
+-- price        From the time at which the buyer got the seat. Missing if the caller has passed no prices.
 --
--- Nothing is published for a basket, so it has no epoch, and the database can sell its seats as if they were free.
+-- Nothing is published for a basket, so its epoch is 0, and the database can sell its seats as if they were free.
 --
 -- A buyer has at most one basket per event: a hash with its token, deadline ("until"), remaining extensions and seats
 -- (labels separated by "|"). Seats that are being paid for belong to an attempt, and return to the basket if the attempt
@@ -27,12 +25,42 @@ local HOUR_MS = 3600000
 local CLOCK_MARGIN_MS = 60000
 local BUYER_TTL_MS = 30 * 24 * HOUR_MS
 
+local HELD, SOLD, IN_BASKET = 'H', 'S', 'B'
+local SEAT_FIELDS = {
+  [HELD] = { 'kind', 'epoch', 'order', 'session', 'token', 'claim', 'locked_until', 'lease_until', 'seat_set', 'price' },
+  [SOLD] = { 'kind', 'epoch', 'order', 'reservation' },
+  [IN_BASKET] = { 'kind', 'epoch', 'basket', 'session', 'locked_until', 'price' },
+}
+local NUMBER_FIELDS = { epoch = true, locked_until = true, lease_until = true }
+
 local function fields(value)
   local result = {}
   for field in string.gmatch(value, '[^|]+') do
     result[#result + 1] = field
   end
   return result
+end
+
+-- Returns a table with the fields of SEAT_FIELDS. That of a free seat is empty.
+local function parse_seat(value)
+  local seat, values = {}, fields(value or '')
+  for i, name in ipairs(SEAT_FIELDS[values[1]] or { 'kind' }) do
+    seat[name] = NUMBER_FIELDS[name] and tonumber(values[i]) or values[i]
+  end
+  return seat
+end
+
+local function read_seat(key)
+  return parse_seat(redis.call('GET', key))
+end
+
+-- Returns these fields of a hash by their names. A missing field is false.
+local function read_hash(key, names)
+  local hash = {}
+  for i, value in ipairs(redis.call('HMGET', key, unpack(names))) do
+    hash[names[i]] = value
+  end
+  return hash
 end
 
 local function label_of(seat_key)
@@ -66,9 +94,12 @@ local function next_epoch(last)
   return math.max((tonumber(last) or 0) + 1, now_us)
 end
 
-local function held(epoch, order, session, token, claim, locked_until, lease_until, seat_set, price)
-  return table.concat(
-    { 'H', whole(epoch), order, session, token, claim, whole(locked_until), whole(lease_until), seat_set, price }, '|')
+local function format_seat(seat)
+  local values = {}
+  for i, name in ipairs(SEAT_FIELDS[seat.kind]) do
+    values[i] = NUMBER_FIELDS[name] and whole(seat[name]) or seat[name]
+  end
+  return table.concat(values, '|')
 end
 
 -- Seats that the script has changed: the label, then "h|lockedUntil" (held), "s" (sold) or "." (free). They are appended
@@ -81,19 +112,19 @@ local function record(seat_key, state)
 end
 
 -- Scripts change seats only through the following functions, so that no change is missing in the stream.
-local function hold_seat(key, value, locked_until)
+local function hold_seat(key, seat)
   -- Two commands, because SET has no PXAT before Redis 6.2.
-  redis.call('SET', key, value)
-  redis.call('PEXPIREAT', key, whole(math.max(now + 1, locked_until)))
-  record(key, 'h|' .. whole(locked_until))
+  redis.call('SET', key, format_seat(seat))
+  redis.call('PEXPIREAT', key, whole(math.max(now + 1, seat.locked_until)))
+  record(key, 'h|' .. whole(seat.locked_until))
 end
 
 -- "listed" contains the labels of the seats that the buyer has put into the basket. Other buyers may have some of them now.
 local function read_basket(key)
-  local values = redis.call('HMGET', key, 'token', 'until', 'extensions', 'seats')
+  local stored = read_hash(key, { 'token', 'until', 'extensions', 'seats' })
   local basket =
-    { token = values[1], locked_until = tonumber(values[2]), extensions = tonumber(values[3]), listed = {} }
-  for _, label in ipairs(fields(values[4] or '')) do
+    { token = stored.token, locked_until = tonumber(stored['until']), extensions = tonumber(stored.extensions), listed = {} }
+  for _, label in ipairs(fields(stored.seats or '')) do
     basket.listed[label] = true
   end
   return basket
@@ -104,10 +135,9 @@ local function held_by_basket(basket_key, basket)
   local keys, prices = {}, {}
   for label in pairs(basket.listed) do
     local key = seat_key_of(basket_key, label)
-    local raw = redis.call('GET', key)
-    local value = raw and fields(raw)
-    if value and value[1] == 'B' and value[3] == basket.token then
-      keys[label], prices[label] = key, value[6]
+    local seat = read_seat(key)
+    if seat.kind == IN_BASKET and seat.basket == basket.token then
+      keys[label], prices[label] = key, seat.price
     end
   end
   return keys, prices
@@ -120,8 +150,9 @@ local function save_basket(basket_key, basket, ...)
 end
 
 local function put_in_basket(key, basket, session, price)
-  local value = table.concat({ 'B', '0', basket.token, session, whole(basket.locked_until), price }, '|')
-  hold_seat(key, value, basket.locked_until)
+  hold_seat(key, {
+    kind = IN_BASKET, epoch = 0, basket = basket.token, session = session, locked_until = basket.locked_until, price = price,
+  })
 end
 
 local function extend_basket(basket_key, basket, session, locked_until, extensions)
@@ -134,7 +165,7 @@ local function extend_basket(basket_key, basket, session, locked_until, extensio
 end
 
 local function sell_seat(key, epoch, order, reservation)
-  redis.call('SET', key, table.concat({ 'S', whole(epoch), order, reservation }, '|'))
+  redis.call('SET', key, format_seat({ kind = SOLD, epoch = epoch, order = order, reservation = reservation }))
   record(key, 's')
 end
 
@@ -165,18 +196,17 @@ local function count_locks(holder_key, except)
   local count = 0
   for _, member in ipairs(redis.call('SMEMBERS', holder_key)) do
     local label, token, request_key = string.match(member, '^([^|]+)|([^|]+)|?(.*)$')
-    local raw = redis.call('GET', seat_key_of(holder_key, label))
-    local value = raw and fields(raw) or {}
+    local seat = read_seat(seat_key_of(holder_key, label))
     local is_bought = request_key ~= '' and redis.call('HGET', request_key, 'state') == 'done'
     if includes_bought(holder_key) then
-      if value[3] ~= token then
+      if (seat.order or seat.basket) ~= token then
         redis.call('SREM', holder_key, member)
       elseif not except[label] then
         count = count + 1
       end
-    elseif is_bought or value[1] ~= 'B' and value[1] ~= 'H' then
+    elseif is_bought or seat.kind ~= IN_BASKET and seat.kind ~= HELD then
       redis.call('SREM', holder_key, member)
-    elseif not except[label] and value[value[1] == 'B' and 3 or 5] == token then
+    elseif not except[label] and (seat.token or seat.basket) == token then
       count = count + 1
     end
   end

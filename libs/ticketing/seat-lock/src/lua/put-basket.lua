@@ -12,24 +12,27 @@
 --   { 'over-limit', index }  this holder would have too many seats
 --   { 'gone' }        the basket has expired, or its seats have been paid for
 --   { 'not-loaded' }  the seats of the event are not loaded
-local session, token, shared_until, added = ARGV[1], ARGV[2], ARGV[10], ARGV[11]
-local prices = fields(ARGV[8])
+local basket_key = KEYS[3]
+local session, token, new_token, hold_ms, extensions, limits, seat_count, current_prices, all_or_none, shared_until, added =
+  unpack(ARGV)
+local first_holder_key = 4 + seat_count
+local seat_keys, prices = { unpack(KEYS, 4, first_holder_key - 1) }, fields(current_prices)
 if not loaded_version then
   return { 'not-loaded' }
 end
 
-local basket = read_basket(KEYS[3])
-local owned, kept_prices = held_by_basket(KEYS[3], basket)
+local basket = read_basket(basket_key)
+local owned, kept_prices = held_by_basket(basket_key, basket)
 if shared_until then
-  if basket.token ~= ARGV[3] then
+  if basket.token ~= new_token then
     -- Concurrent requests of the buyer may have created another basket.
     for _, key in pairs(owned) do
       free_seat(key)
     end
-    basket, owned = { token = ARGV[3], locked_until = tonumber(shared_until), extensions = tonumber(ARGV[5]) }, {}
+    basket, owned = { token = new_token, locked_until = tonumber(shared_until), extensions = tonumber(extensions) }, {}
   end
 elseif next(owned) == nil then
-  basket = { token = ARGV[3], locked_until = now + ARGV[4], extensions = tonumber(ARGV[5]) }
+  basket = { token = new_token, locked_until = now + hold_ms, extensions = tonumber(extensions) }
   if token ~= '' then
     return { 'gone' }
   end
@@ -37,17 +40,15 @@ elseif token ~= '' and token ~= basket.token then
   return { 'gone' }
 end
 
-local labels, free, kept = {}, {}, {}
-local result = { 'held', basket.token, whole(basket.locked_until), whole(now), basket.extensions, '' }
-for i = 4, 3 + ARGV[7] do
-  local label = label_of(KEYS[i])
-  local value = redis.call('GET', KEYS[i])
-  if value and not owned[label] then
-    result[#result + 1] = label
-    result[#result + 1] = fields(value)[1]
-  elseif value or not added or string.find(added, '|' .. label .. '|', 1, true) then
+local labels, free, kept, refused = {}, {}, {}, {}
+for i, key in ipairs(seat_keys) do
+  local label, seat = label_of(key), read_seat(key)
+  if seat.kind and not owned[label] then
+    refused[#refused + 1] = label
+    refused[#refused + 1] = seat.kind
+  elseif seat.kind or not added or string.find(added, '|' .. label .. '|', 1, true) then
     labels[#labels + 1] = label
-    if not value then
+    if not seat.kind then
       free[#free + 1] = i
     elseif kept_prices[label] then
       kept[#kept + 1] = label .. '|' .. kept_prices[label]
@@ -55,24 +56,28 @@ for i = 4, 3 + ARGV[7] do
     owned[label] = nil
   end
 end
-if ARGV[9] == '1' and #result > 6 then
-  return result
+
+local function held(kept_seats)
+  return { 'held', basket.token, whole(basket.locked_until), whole(now), basket.extensions, kept_seats, unpack(refused) }
 end
-local over_limit = #free > 0 and add_locks(4 + ARGV[7], ARGV[6], labels, basket.token, basket.token, owned)
+
+if all_or_none == '1' and #refused > 0 then
+  return held('')
+end
+local over_limit = #free > 0 and add_locks(first_holder_key, limits, labels, basket.token, basket.token, owned)
 if over_limit then
   return { 'over-limit', over_limit }
 end
-result[6] = table.concat(kept, '|')
 for _, i in ipairs(free) do
-  put_in_basket(KEYS[i], basket, session, prices[i - 3])
+  put_in_basket(seat_keys[i], basket, session, prices[i])
 end
 for _, key in pairs(owned) do
   free_seat(key)
 end
 
 if #labels == 0 then
-  redis.call('DEL', KEYS[3])
+  redis.call('DEL', basket_key)
 else
-  save_basket(KEYS[3], basket, 'token', basket.token, 'seats', table.concat(labels, '|'))
+  save_basket(basket_key, basket, 'token', basket.token, 'seats', table.concat(labels, '|'))
 end
-return result
+return held(table.concat(kept, '|'))

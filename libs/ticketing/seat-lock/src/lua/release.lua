@@ -4,38 +4,39 @@
 -- ARGV  claim, retryMs, then 'unless-resumed' if the caller does not know whether it has resumed an earlier attempt, or
 --       'declined', the reason and requestTtl if a repetition of the request is to get that reason
 -- Returns 1, or 0 if another request has resumed the attempt: then nothing is released.
-local request = redis.call('HMGET', KEYS[2], 'claim', 'order', 'basket', 'previousUntil', 'fingerprint')
-if request[1] ~= ARGV[1] or (ARGV[3] == 'unless-resumed' and request[4]) then
+local request_key, basket_key, seat_keys = KEYS[2], KEYS[3], { unpack(KEYS, 4) }
+local claim, retry_ms, mode, reason, request_ttl = unpack(ARGV)
+local request = read_hash(request_key, { 'claim', 'order', 'basket', 'previousUntil', 'fingerprint' })
+if request.claim ~= claim or (mode == 'unless-resumed' and request.previousUntil) then
   return 0
 end
 local mine, is_resumed = {}, false
-for i = 4, #KEYS do
-  local raw = redis.call('GET', KEYS[i])
-  local value = raw and fields(raw)
-  if value and value[3] == request[2] then
-    if value[1] == 'H' and value[6] == ARGV[1] then
-      mine[KEYS[i]] = value
+for _, key in ipairs(seat_keys) do
+  local seat = read_seat(key)
+  if seat.order == request.order then
+    if seat.claim == claim then
+      mine[key] = seat
     else
       is_resumed = true
     end
   end
 end
-redis.call('DEL', KEYS[2])
+redis.call('DEL', request_key)
 if is_resumed then
   return 0
 end
-if ARGV[3] == 'declined' then
-  redis.call('HSET', KEYS[2], 'declined', request[5], 'reason', ARGV[4])
-  redis.call('PEXPIRE', KEYS[2], ARGV[5])
+if mode == 'declined' then
+  redis.call('HSET', request_key, 'declined', request.fingerprint, 'reason', reason)
+  redis.call('PEXPIRE', request_key, request_ttl)
 end
-local basket = read_basket(KEYS[3])
-for key, value in pairs(mine) do
-  local is_from_basket = request[3] and basket.token == request[3] and basket.listed[label_of(key)]
-  if is_from_basket and basket.extensions > 0 and basket.locked_until - now < ARGV[2] / 2 then
-    extend_basket(KEYS[3], basket, value[4], now + ARGV[2], basket.extensions - 1)
+local basket = read_basket(basket_key)
+for key, seat in pairs(mine) do
+  local is_from_basket = request.basket and basket.token == request.basket and basket.listed[label_of(key)]
+  if is_from_basket and basket.extensions > 0 and basket.locked_until - now < retry_ms / 2 then
+    extend_basket(basket_key, basket, seat.session, now + retry_ms, basket.extensions - 1)
   end
   if is_from_basket and basket.locked_until > now then
-    put_in_basket(key, basket, value[4], value[10])
+    put_in_basket(key, basket, seat.session, seat.price)
   else
     free_seat(key)
   end

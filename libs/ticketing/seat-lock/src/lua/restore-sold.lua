@@ -3,18 +3,20 @@
 -- KEYS  changes, epochs, then one for each seat
 -- ARGV  for each seat: label, epoch, orderId, reservationId
 -- Returns the number of changed seats.
+local ARGUMENTS_PER_SEAT = 4
+local epochs_key = KEYS[2]
 local changed = 0
-for i = 3, #KEYS do
-  local at = (i - 3) * 4
-  local label, epoch = ARGV[at + 1], tonumber(ARGV[at + 2])
-  if tonumber(redis.call('HGET', KEYS[2], label) or 0) < epoch then
-    redis.call('HSET', KEYS[2], label, whole(epoch))
+for i = 1, #KEYS - 2 do
+  local key = KEYS[2 + i]
+  local label, epoch_text, order, reservation = unpack(ARGV, (i - 1) * ARGUMENTS_PER_SEAT + 1, i * ARGUMENTS_PER_SEAT)
+  local epoch = tonumber(epoch_text)
+  if tonumber(redis.call('HGET', epochs_key, label) or 0) < epoch then
+    redis.call('HSET', epochs_key, label, whole(epoch))
   end
-  local raw = redis.call('GET', KEYS[i])
-  local value = raw and fields(raw)
-  local same = value and value[1] == 'S' and value[4] == ARGV[at + 4]
-  if not same and not (value and tonumber(value[2]) > epoch) and not has_ended(KEYS[i], ARGV[at + 3]) then
-    sell_seat(KEYS[i], epoch, ARGV[at + 3], ARGV[at + 4])
+  local seat = read_seat(key)
+  local is_newer = seat.kind and seat.epoch > epoch
+  if seat.reservation ~= reservation and not is_newer and not has_ended(key, order) then
+    sell_seat(key, epoch, order, reservation)
     changed = changed + 1
   end
 end

@@ -2,13 +2,15 @@
 -- KEYS  challenge, schedule
 -- ARGV  orderId, reference of the payment, value, ttl, and for an open challenge the time of its first check
 -- An ended challenge replaces only the open one of the same payment.
-local is_open = ARGV[5] ~= nil
+local challenge_key, schedule_key = unpack(KEYS)
+local order, reference, value, ttl, first_check = unpack(ARGV)
+local is_open = first_check ~= nil
 if is_open then
-  redis.call('ZADD', KEYS[2], ARGV[5], ARGV[1])
-elseif redis.call('HGET', KEYS[1], 'open') == ARGV[2] then
-  redis.call('ZREM', KEYS[2], ARGV[1])
+  redis.call('ZADD', schedule_key, first_check, order)
+elseif redis.call('HGET', challenge_key, 'open') == reference then
+  redis.call('ZREM', schedule_key, order)
 else
   return 0
 end
-redis.call('HSET', KEYS[1], 'open', is_open and ARGV[2] or '', 'value', ARGV[3])
-return redis.call('PEXPIRE', KEYS[1], ARGV[4])
+redis.call('HSET', challenge_key, 'open', is_open and reference or '', 'value', value)
+return redis.call('PEXPIRE', challenge_key, ttl)

@@ -4,21 +4,22 @@
 -- KEYS  changes, request, then one for each seat
 -- ARGV  claim
 -- Returns 1, or 0 if another request has resumed the attempt.
-local request = redis.call('HMGET', KEYS[2], 'claim', 'order', 'previousUntil')
-if request[1] ~= ARGV[1] then
+local request_key, seat_keys = KEYS[2], { unpack(KEYS, 3) }
+local claim = ARGV[1]
+local request = read_hash(request_key, { 'claim', 'order', 'previousUntil' })
+if request.claim ~= claim then
   return 0
 end
-redis.call('HSET', KEYS[2], 'state', 'unknown', 'lease', '0')
-local previous_until = tonumber(request[3]) or 0
-for i = 3, #KEYS do
-  local raw = redis.call('GET', KEYS[i])
-  local value = raw and fields(raw)
-  if value and value[1] == 'H' and value[3] == request[2] and value[6] == ARGV[1] then
+redis.call('HSET', request_key, 'state', 'unknown', 'lease', '0')
+local previous_until = tonumber(request.previousUntil) or 0
+for _, key in ipairs(seat_keys) do
+  local seat = read_seat(key)
+  if seat.order == request.order and seat.claim == claim then
     if previous_until > now then
-      value[7], value[8] = whole(previous_until), '0'
-      hold_seat(KEYS[i], table.concat(value, '|'), previous_until)
+      seat.locked_until, seat.lease_until = previous_until, 0
+      hold_seat(key, seat)
     else
-      free_seat(KEYS[i])
+      free_seat(key)
     end
   end
 end
