@@ -3,7 +3,7 @@ import { contactOf, requestFingerprint } from '@seatlog/booking';
 import { type ReservationRequest, reservationRequestSchema } from '@seatlog/contracts';
 import { type AcquireRequest, type AcquireResult, type Attempt, PendingContacts } from '@seatlog/seat-lock';
 import { ChallengeStore } from './challenge-store.ts';
-import { CheckoutFailures } from './failures.ts';
+import { CheckoutFailures, StepFailure } from './failures.ts';
 import { lockProblem, refusalOf } from './lock-problems.ts';
 import type { CheckedRequest, EarlierOrder, LockedOrder } from './order.ts';
 import { Catalogue, FormerResponses, SeatLimits } from './ports.ts';
@@ -35,7 +35,9 @@ export class LockStep {
     const challenge = result.type === 'acquired' ? null : await this.challenges.ofAttempt(result.attempt);
     const order = { ...toOrder(result.type, result.attempt, request), challenge };
     const refusal = refusalOf(request, order.seats, order.type === 'acquired');
-    if (refusal !== null) throw await this.failures.refuse(order, refusal);
+    if (refusal !== null) {
+      throw await this.failures.handle(order, new StepFailure({ type: 'refused-unpaid', problem: refusal }));
+    }
     // Beside the log, so that it can be erased, and before the payment, so that no paid order is without it.
     const contact = contactOf(request.command);
     if (contact !== null) await this.contacts.put(order.orderId, contact);

@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import type { PaymentRequest } from '@seatlog/payments';
 import type { Authorization } from './authorization.ts';
 import { ChallengeStore, isOpen } from './challenge-store.ts';
-import { type Failure, isUnpublished, StepFailure } from './failures.ts';
-import { type LockedOrder, totalOf } from './order.ts';
+import { isUnpublished } from './endings.ts';
+import { StepFailure, type Stop } from './failures.ts';
+import { type LockedOrder, type OrderCommand, totalOf } from './order.ts';
 import { SeatLimits } from './ports.ts';
 import { paymentRequestOf, ProviderCalls } from './provider-calls.ts';
 
@@ -35,29 +37,35 @@ export class PayStep {
     if (refusal?.code === 'SALE_NOT_STARTED' && isUnpublished(order)) {
       throw new StepFailure({ type: 'refused', problem: refusal }, order.challenge?.reference);
     }
-    const result = await order.request.command.timer.measure('payment', this.#authorizeOnce(order));
+    const result = await order.request.command.timer.measure('payment', this.#authorize(order));
     if (result.type === 'approved' || result.type === 'action-required') await this.#limitCard(order, result);
     if (result.type !== 'approved') throw new StepFailure(result);
     if (isOpen(order.challenge)) await this.challenges.approve(order.challenge, result.reference);
     return result;
   }
 
-  /** P17: a later request of the attempt repeats the first one's call, with the same card token. */
-  async #authorizeOnce(order: LockedOrder): Promise<Approval | Failure> {
-    const { type, challenge, request } = order;
+  async #authorize(order: LockedOrder): Promise<Approval | Stop> {
+    const { request } = order;
+    const result = await (order.type === 'acquired'
+      ? this.provider.authorize(callOf(order, request.command), null)
+      : this.#authorizeAgain(order));
+    if (result.type === 'unavailable' && request.isCardSentEarly) return { ...result, isCardUnused: false };
+    return result.type === 'ended' ? { type: 'declined', reason: result.reason } : result;
+  }
+
+  /** P17: a later request of the attempt gets the decision on the first one's payment, and starts no second one. */
+  async #authorizeAgain(order: LockedOrder): Promise<Authorization | Stop> {
+    const { challenge } = order;
     if (challenge !== null && !isOpen(challenge) && 'code' in challenge.outcome) {
       const { reason } = challenge.outcome.members;
-      return { type: 'declined', reason: typeof reason === 'string' ? reason : 'cancelled' };
+      return { type: 'ended', reason: typeof reason === 'string' ? reason : 'cancelled' };
     }
-    const { command, hadOtherCard = false } = isOpen(challenge)
-      ? challenge
-      : { command: request.command, hadOtherCard: type === 'joined' };
-    const call = paymentRequestOf({ ...request, command }, { ...order, attemptId: order.attempt.token });
-    const earlier = type === 'acquired' ? null : { reference: challenge?.reference, hadOtherCard };
-    const result = await this.provider.authorize(call, earlier);
-    if (result.type === 'unavailable' && request.isCardSentEarly) return { ...result, isCardUnused: false };
-    if (result.type === 'declined' && hadOtherCard) return { type: 'second-card-declined' };
-    return result.type === 'ended' ? { type: 'declined', reason: result.reason } : result;
+    // A challenge has stored the request that began the payment, with its card token.
+    const command = isOpen(challenge) ? challenge.command : order.request.command;
+    const hadOtherCard = isOpen(challenge) ? challenge.hadOtherCard === true : order.type === 'joined';
+    const earlier = { reference: challenge?.reference, hadOtherCard };
+    const result = await this.provider.authorize(callOf(order, command), earlier);
+    return result.type === 'declined' && hadOtherCard ? { type: 'second-card-declined' } : result;
   }
 
   /** The tokens of a real card differ with each use, so only the provider can tell which card this is. */
@@ -69,4 +77,8 @@ export class PayStep {
     const problem = await this.limits.checkCard(order, cardFingerprint);
     if (problem !== null) throw new StepFailure({ type: 'refused', problem }, reference);
   }
+}
+
+function callOf(order: LockedOrder, command: Omit<OrderCommand, 'timer'>): PaymentRequest {
+  return paymentRequestOf({ entry: order.request.entry, command }, { ...order, attemptId: order.attempt.token });
 }

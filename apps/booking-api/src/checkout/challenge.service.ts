@@ -16,7 +16,7 @@ import {
 } from './challenge-store.ts';
 import { CheckoutMetrics } from './checkout-metrics.ts';
 import { CheckoutService } from './checkout.service.ts';
-import { paymentProblem } from './failures.ts';
+import { paymentProblem } from './endings.ts';
 import type { Resumption } from './order.ts';
 import { ProviderGate } from './ports.ts';
 import { ProviderCalls } from './provider-calls.ts';

@@ -43,6 +43,7 @@ const failures = {
   'rate-limited': { type: 'rate-limited', retryAfterMs: 2100 },
   unavailable: { type: 'unavailable' },
   refused: { type: 'refused', problem: new BookingProblem('PLACE_REQUIRED') },
+  unpaid: { type: 'refused-unpaid', problem: new BookingProblem('TOTAL_CHANGED') },
   'not-written': { type: 'not-written' },
   unknown: { type: 'unknown' },
 };
@@ -105,6 +106,7 @@ describe('an order that has stopped', () => {
     ['joined', 'declined', 'PAYMENT_UNAVAILABLE: release'],
     ['resumed', 'cancelled', 'PAYMENT_UNAVAILABLE: release'],
     ['other card', 'declined', 'PAYMENT_UNAVAILABLE: release, end PAYMENT_DECLINED'],
+    ['new', 'unpaid', 'TOTAL_CHANGED: release'],
     ['new', 'rate-limited', 'PAYMENT_RATE_LIMITED: release'],
     ['new', 'unavailable', 'PAYMENT_UNAVAILABLE: release'],
     ['approved', 'unavailable', 'PAYMENT_UNAVAILABLE: release'],
@@ -121,6 +123,7 @@ describe('an order that has stopped', () => {
     ['joined', 'second card', 'RESERVATION_UNKNOWN: withdraw'],
     ['joined', 'unavailable', 'RESERVATION_UNKNOWN: withdraw'],
     ['resumed', 'rate-limited', 'RESERVATION_UNKNOWN: withdraw'],
+    ['waiting', 'unpaid', 'TOTAL_CHANGED: withdraw'],
     ['resumed', 'refused', 'PLACE_REQUIRED: withdraw'],
     ['approved', 'refused', 'PLACE_REQUIRED: withdraw'],
     ['resumed', 'not-written', 'RESERVATION_UNKNOWN: withdraw'],

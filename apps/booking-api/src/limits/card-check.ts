@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { type AcquireRequest, type AcquireResult, type OverLimit, SeatLock } from '@seatlog/seat-lock';
-import { paymentProblem } from '../checkout/failures.ts';
+import { paymentProblem } from '../checkout/endings.ts';
 import { refusalOf } from '../checkout/lock-problems.ts';
 import { type CheckedRequest, totalOf } from '../checkout/order.ts';
 import { paymentRequestOf, ProviderCalls } from '../checkout/provider-calls.ts';
