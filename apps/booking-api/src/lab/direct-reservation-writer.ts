@@ -1,7 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import type { ReservationEvent, SeatUpdate } from '@seatlog/booking';
-import { OrderRepository, isConflict, isTransientDatabaseError, lockLedger } from '@seatlog/booking-database';
+import type { ReservationEvent, SeatUpdate, StoredState } from '@seatlog/booking';
+import {
+  type AppliedEvents,
+  type BookingDatabase,
+  type BookingTransaction,
+  decideAndWrite,
+  inTransaction,
+  isConflict,
+  isTransientDatabaseError,
+  lockLedger,
+} from '@seatlog/booking-database';
+import { DATABASE } from '@seatlog/booking-database/nest';
 import { SeatLock } from '@seatlog/seat-lock';
 import type { Logger } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
@@ -18,7 +28,7 @@ export class DirectReservationWriter {
   workPerSeatMs = 0;
 
   constructor(
-    private readonly orders: OrderRepository,
+    @Inject(DATABASE) private readonly database: BookingDatabase,
     private readonly seatLock: SeatLock,
     @Inject(CONFIGURATION) private readonly configuration: Pick<Configuration, 'BOOKING_MODE' | 'PARTITION_KEY'>,
     @Inject(LOGGER) private readonly logger: Logger,
@@ -28,11 +38,7 @@ export class DirectReservationWriter {
   async publish(events: readonly ReservationEvent[]): Promise<PublishOutcome> {
     const isUnguarded = this.configuration.BOOKING_MODE === 'unguarded';
     try {
-      const { seatUpdates } = await this.orders.applyReservationEvents(
-        events.map((event) => ({ event, source: null })),
-        { now: Date.now(), keyType: this.configuration.PARTITION_KEY },
-        this.#readLocked,
-      );
+      const { seatUpdates } = await inTransaction(this.database, (transaction) => this.#apply(transaction, events));
       await this.#updateSeatLock(
         isUnguarded ? seatUpdates.map((update) => ({ ...update, type: 'freed' })) : seatUpdates,
       );
@@ -44,14 +50,14 @@ export class DirectReservationWriter {
     }
   }
 
-  readonly #readLocked: typeof lockLedger = async (transaction, events) => {
+  async #apply(transaction: BookingTransaction, events: readonly ReservationEvent[]): Promise<AppliedEvents> {
+    const { BOOKING_MODE, PARTITION_KEY } = this.configuration;
     if (this.workPerSeatMs > 0) await sleep(this.workPerSeatMs * events.length);
-    const stored = await lockLedger(transaction, events);
-    if (this.configuration.BOOKING_MODE !== 'unguarded') return stored;
-    // A negative control: it decides as if no other order had the seats, which leaves only the unique index.
-    const orderIds = new Set(events.map(({ orderId }) => orderId));
-    return { ...stored, reservations: [...stored.reservations].filter(({ orderId }) => orderIds.has(orderId)) };
-  };
+    const locked = await lockLedger(transaction, events);
+    const stored = BOOKING_MODE === 'unguarded' ? withoutOtherOrders(locked, events) : locked;
+    const sourced = events.map((event) => ({ event, source: null }));
+    return decideAndWrite(transaction, stored, sourced, { now: Date.now(), keyType: PARTITION_KEY });
+  }
 
   async #updateSeatLock(updates: readonly SeatUpdate[]): Promise<void> {
     try {
@@ -60,4 +66,10 @@ export class DirectReservationWriter {
       this.logger.warn({ error }, 'seat lock unavailable, it is updated by the next reconciliation');
     }
   }
+}
+
+/** A negative control: the ledger decides as if no other order had the seats, which leaves only the unique index. */
+function withoutOtherOrders(stored: StoredState, events: readonly ReservationEvent[]): StoredState {
+  const orderIds = new Set(events.map(({ orderId }) => orderId));
+  return { ...stored, reservations: [...stored.reservations].filter(({ orderId }) => orderIds.has(orderId)) };
 }

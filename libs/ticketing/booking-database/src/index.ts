@@ -95,7 +95,7 @@ export {
   OWN_FOLDER,
   readMigrations,
 } from './migration-files.ts';
-export { type AppliedEvents, applyReservationEvents } from './orders/apply-reservation-events.ts';
+export { type AppliedEvents, applyReservationEvents, decideAndWrite } from './orders/apply-reservation-events.ts';
 export { orderColumns } from './orders/ledger-rows.ts';
 export { lockLedger } from './orders/lock-ledger.ts';
 export { OrderRepository } from './orders/order-repository.ts';

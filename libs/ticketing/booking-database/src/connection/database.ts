@@ -1,6 +1,6 @@
 import assert from 'node:assert';
 import { withTimeout } from '@seatlog/runtime';
-import { Kysely, PostgresDialect } from 'kysely';
+import { type InsertQueryBuilder, type InsertResult, Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
 import type { BookingSchema } from '../schema.ts';
 import { DiscardOnTimeoutPool, READ_TIMEOUT } from './discard-on-timeout-pool.ts';
@@ -8,6 +8,7 @@ import { FailoverWatch } from './failover-watch.ts';
 import { CLIENT_GRACE_MS, DEFAULT_STATEMENT_TIMEOUT_MS } from './statement-timeout.ts';
 
 export type BookingDatabase = Kysely<BookingSchema>;
+export type Insertion<Table extends keyof BookingSchema> = InsertQueryBuilder<BookingSchema, Table, InsertResult>;
 
 export interface DatabaseOptions {
   readonly url: string;

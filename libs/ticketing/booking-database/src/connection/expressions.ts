@@ -11,6 +11,14 @@ export function anyOf<T>(values: readonly T[]): RawBuilder<T> {
   return sql`ANY(${values})`;
 }
 
+/** Like `anyOf`, for the rows of a subquery with one column. The subquery runs first, whereas `in` could become a join. */
+export function anyRowOf<T>(subquery: Expression<Record<string, T>>): RawBuilder<T> {
+  return sql`ANY(ARRAY${subquery})`;
+}
+
+/** The start of the transaction. */
+export const databaseNow: RawBuilder<Date> = sql`now()`;
+
 /** A time by the clock of the database. */
 export function fromNow(ms: number | Expression<number>): RawBuilder<Date> {
   return sql`now() + (${ms}) * interval '1 millisecond'`;

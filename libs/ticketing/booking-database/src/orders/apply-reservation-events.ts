@@ -5,10 +5,11 @@ import {
   type PartitionKeyType,
   type ReservationEvent,
   type SeatUpdate,
+  type StoredState,
 } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
 import type { BookingDatabase } from '../connection/database.ts';
-import { inTransaction } from '../connection/transaction.ts';
+import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
 import { lockLedger } from './lock-ledger.ts';
 import { writeLedger } from './write-ledger.ts';
 
@@ -48,21 +49,25 @@ export async function applyReservationEvents(
   database: BookingDatabase,
   events: readonly SourcedEvent[],
   options: ApplyOptions,
-  readLocked: typeof lockLedger = lockLedger,
 ): Promise<AppliedEvents> {
   if (events.length === 0) return { decisions: [], seatUpdates: [], confirmedOrderIds: [] };
   return inTransaction(database, async (transaction) => {
-    const stored = await readLocked(
-      transaction,
-      events.map(({ event }) => event),
-    );
-    const state = options.rejectNew ? { ...stored, seatIds: [], blockedSeatIds: [] } : stored;
-    const ledger = new ReservationLedger(state, options.now);
-    const decisions = events.map(({ event, source }) => ledger.apply(event, source));
-    const traceContexts = new Map(events.map(({ event, traceContext }) => [event.orderId, traceContext]));
-    await writeLedger(transaction, ledger.changes(), options.keyType ?? 'seat', (orderId) =>
-      traceContexts.get(orderId),
-    );
-    return { decisions, seatUpdates: ledger.seatUpdates(), confirmedOrderIds: ledger.confirmedOrderIds() };
+    const batch = events.map(({ event }) => event);
+    const stored = await lockLedger(transaction, batch);
+    return decideAndWrite(transaction, stored, events, options);
   });
+}
+
+/** `stored` is what `lockLedger` has returned in this transaction. A replay adds to it what was published. */
+export async function decideAndWrite(
+  transaction: BookingTransaction,
+  stored: StoredState,
+  events: readonly SourcedEvent[],
+  { now, keyType = 'seat', rejectNew = false }: ApplyOptions,
+): Promise<AppliedEvents> {
+  const ledger = new ReservationLedger(rejectNew ? { ...stored, seatIds: [], blockedSeatIds: [] } : stored, now);
+  const decisions = events.map(({ event, source }) => ledger.apply(event, source));
+  const traceContexts = new Map(events.map(({ event, traceContext }) => [event.orderId, traceContext]));
+  await writeLedger(transaction, ledger.changes(), keyType, (orderId) => traceContexts.get(orderId));
+  return { decisions, seatUpdates: ledger.seatUpdates(), confirmedOrderIds: ledger.confirmedOrderIds() };
 }

@@ -1,5 +1,7 @@
 import { declaredDetails, type OrderDetails, type StoredOrder, type StoredReservation } from '@seatlog/booking';
-import { type RawBuilder, type Selectable, sql } from 'kysely';
+import { type Selectable, sql } from 'kysely';
+import type { BookingDatabase, Insertion } from '../connection/database.ts';
+import { databaseNow } from '../connection/expressions.ts';
 import type { OrdersTable, ReservationsTable } from '../schema.ts';
 
 /** The column of each field. Orders are inserted and read through this table, so no statement can lack a field. */
@@ -25,19 +27,27 @@ type OrderField = keyof typeof ORDER_COLUMNS;
 type OrderSelection = { [Field in OrderField]: `o.${(typeof ORDER_COLUMNS)[Field]} as ${Field}` }[OrderField];
 
 const fields = Object.keys(orderColumns) as OrderField[];
-const columns = sql.raw(fields.map((field) => `"${orderColumns[field]}"`).join());
+const columns = Object.values(orderColumns) as (typeof ORDER_COLUMNS)[OrderField][];
 
 /** Both select a `StoredOrder` from `orders AS o`: the first in the builder, and the second in SQL text. */
 export const orderSelection = fields.map((field) => `o.${orderColumns[field]} as ${field}` as OrderSelection);
 export const orderFields = sql.raw(fields.map((field) => `o."${orderColumns[field]}" AS "${field}"`).join());
 
 /** Inserts in the order of the ids, like all locks on orders, so that two workers cannot deadlock. */
-export function orderInsertion(orders: readonly StoredOrder[]): RawBuilder<unknown> {
+export function orderInsertion(database: BookingDatabase, orders: readonly StoredOrder[]): Insertion<'orders'> {
   const rows = orders.map((order) => Object.fromEntries(fields.map((field) => [orderColumns[field], order[field]])));
-  return sql`
-    INSERT INTO orders (${columns}, settled_at)
-    SELECT ${columns}, CASE WHEN status <> 'PENDING' THEN now() END
-    FROM json_populate_recordset(NULL::orders, ${JSON.stringify(rows)}) ORDER BY id`;
+  // The table gives the types of the columns, because a fork adds its own.
+  const newOrders = sql<Selectable<OrdersTable>>`json_populate_recordset(NULL::orders, ${JSON.stringify(rows)})`;
+  return database
+    .insertInto('orders')
+    .columns([...columns, 'settled_at'])
+    .expression(
+      database
+        .selectFrom(newOrders.as('new'))
+        .select(columns)
+        .select((eb) => eb.case().when('status', '<>', sql.lit('PENDING')).then(databaseNow).end().as('settled_at'))
+        .orderBy('id'),
+    );
 }
 
 export const reservationColumns = [

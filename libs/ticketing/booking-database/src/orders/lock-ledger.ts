@@ -16,14 +16,9 @@ import {
 import { type SqlBool, sql } from 'kysely';
 import { compileOnce } from '../connection/compile-once.ts';
 import { anyOf } from '../connection/expressions.ts';
+import { probeEach, requestedIds } from '../connection/rows-of.ts';
 import type { BookingTransaction } from '../connection/transaction.ts';
-import {
-  orderInsertion,
-  orderSelection,
-  reservationColumns,
-  toStoredReservation,
-  type StoredReservationRow,
-} from './ledger-rows.ts';
+import { orderInsertion, orderSelection, reservationColumns, toStoredReservation } from './ledger-rows.ts';
 
 export async function lockLedger(
   transaction: BookingTransaction,
@@ -58,6 +53,23 @@ export async function lockOrders(transaction: BookingTransaction, orderIds: read
   return (await transaction.executeQuery(ordersLock(transaction, orderIds))).rows;
 }
 
+/** One index probe per id, as `probeEach` explains. A `LIMIT` has the same effect. */
+const reservationsLookup = compileOnce((database, orderIds: readonly string[], seatIds: readonly string[]) => {
+  const reservations = database.selectFrom('reservations').select(reservationColumns);
+  const requestedId = sql.ref<string>('requested.id');
+  const ofOrder = probeEach(reservations.where('order_id', '=', requestedId));
+  const ofSeat = reservations.where('seat_id', '=', requestedId).limit(sql.lit(1));
+  const live = ofSeat.where('status', '=', sql.lit('CONFIRMED'));
+  const latest = ofSeat.orderBy('epoch', 'desc');
+  const orders = database.selectFrom(requestedIds(orderIds, 'uuid'));
+  const seats = database.selectFrom(requestedIds(seatIds, 'text'));
+  return orders
+    .crossJoinLateral(ofOrder.as('r'))
+    .selectAll('r')
+    .unionAll(seats.crossJoinLateral(live.as('r')).selectAll('r'))
+    .unionAll(seats.crossJoinLateral(latest.as('r')).selectAll('r'));
+});
+
 /**
  * Returns all reservations of these orders and, for each of these seats, the live reservation and the one with the
  * highest epoch.
@@ -66,23 +78,8 @@ export async function readReservations(
   transaction: BookingTransaction,
   ids: { readonly seatIds: readonly string[]; readonly orderIds: readonly string[] },
 ): Promise<StoredReservation[]> {
-  const columns = sql.raw(reservationColumns.map((column) => `r."${column}"`).join());
-  // One index probe per id. With `= ANY(...)`, the planner scans the whole table until it has statistics, which it
-  // lacks when a sale starts on an empty table.
-  const rows = await sql<StoredReservationRow>`
-    SELECT ${columns} FROM unnest(${ids.orderIds}::uuid[]) AS requested (id)
-    CROSS JOIN LATERAL (SELECT * FROM reservations WHERE order_id = requested.id OFFSET 0) AS r
-    UNION ALL
-    SELECT ${columns} FROM unnest(${ids.seatIds}::text[]) AS requested (id)
-    CROSS JOIN LATERAL (
-      SELECT * FROM reservations WHERE seat_id = requested.id AND status = 'CONFIRMED' LIMIT 1
-    ) AS r
-    UNION ALL
-    SELECT ${columns} FROM unnest(${ids.seatIds}::text[]) AS requested (id)
-    CROSS JOIN LATERAL (
-      SELECT * FROM reservations WHERE seat_id = requested.id ORDER BY epoch DESC LIMIT 1
-    ) AS r`.execute(transaction);
-  return rows.rows.map(toStoredReservation);
+  const { rows } = await transaction.executeQuery(reservationsLookup(transaction, ids.orderIds, ids.seatIds));
+  return rows.map(toStoredReservation);
 }
 
 interface LockedSeat {
@@ -141,7 +138,9 @@ async function insertMissingOrders(
     if (isShared && !orders.has(event.orderId)) orders.set(event.orderId, openedOrder(event));
   }
   if (orders.size === 0) return;
-  await sql`${orderInsertion([...orders.values()])} ON CONFLICT (id) DO NOTHING`.execute(transaction);
+  await orderInsertion(transaction, [...orders.values()])
+    .onConflict((conflict) => conflict.column('id').doNothing())
+    .execute();
 }
 
 function unique(values: readonly string[]): string[] {

@@ -17,7 +17,7 @@ import { sql } from 'kysely';
 import { repeatCancellation } from '../cancellations/cancel-orders.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
-import { type ApplyOptions, applyReservationEvents, type SourcedEvent } from './apply-reservation-events.ts';
+import { type ApplyOptions, decideAndWrite, type SourcedEvent } from './apply-reservation-events.ts';
 import { lockLedger, lockOrders, readReservations } from './lock-ledger.ts';
 import { writeLedger } from './write-ledger.ts';
 
@@ -68,11 +68,14 @@ export async function replayReservationEvents(
   events: readonly SourcedEvent[],
   options: ApplyOptions,
 ): Promise<readonly SeatUpdate[]> {
+  if (events.length === 0) return [];
   const orders = events.map(({ event }) => ({ orderId: event.orderId, seats: event.orderSeats }));
-  const { seatUpdates } = await applyReservationEvents(database, events, options, async (transaction, batch) => ({
-    ...(await withRivals(transaction, await lockLedger(transaction, batch))),
-    outcomes: await readOutcomes(transaction, orders),
-  }));
+  const batch = events.map(({ event }) => event);
+  const { seatUpdates } = await inTransaction(database, async (transaction) => {
+    const stored = await withRivals(transaction, await lockLedger(transaction, batch));
+    const outcomes = await readOutcomes(transaction, orders);
+    return decideAndWrite(transaction, { ...stored, outcomes }, events, options);
+  });
   await repeatCancellations(
     database,
     orders.map(({ orderId }) => orderId),

@@ -9,10 +9,13 @@ import {
   type StoredReservation,
 } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
-import { type RawBuilder, sql } from 'kysely';
+import { sql } from 'kysely';
+import type { Insertion } from '../connection/database.ts';
 import { ConcurrentChangeError, isUniqueViolation } from '../connection/database-error.ts';
+import { databaseNow } from '../connection/expressions.ts';
+import { rowsOf } from '../connection/rows-of.ts';
 import type { BookingTransaction } from '../connection/transaction.ts';
-import { insertIntoOutbox, type NewMessage, toPaymentMessage } from '../outbox/outbox.ts';
+import { type NewMessage, outboxInsertion, toPaymentMessage, wakeSleepingRelay } from '../outbox/outbox.ts';
 import { OUTBOX_CHANNEL } from '../outbox/outbox-channel.ts';
 import { orderInsertion } from './ledger-rows.ts';
 
@@ -24,17 +27,10 @@ export async function writeLedger(
   keyType: PartitionKeyType,
   traceContextOf: TraceContextOf = () => undefined,
 ): Promise<void> {
-  const { insertedOrders, insertedReservations } = changes;
   await updateOrders(transaction, changes.updatedOrders);
   // Release seats before reserving them, because a seat can have only one live reservation.
   await updateReservations(transaction, changes.updatedReservations);
-  // One statement, because buyers wait for each round trip.
-  const insertions = [
-    ...(insertedReservations.length > 0 ? [reservationInsertion(insertedReservations)] : []),
-    ...(insertedOrders.length > 0 ? [orderInsertion(insertedOrders)] : []),
-  ];
-  const messages = messagesOf(changes, keyType, traceContextOf);
-  await rethrowUniqueViolation(insertIntoOutbox(transaction, messages, insertions));
+  await insertNewRows(transaction, changes, messagesOf(changes, keyType, traceContextOf));
   // NOTIFY locks the whole database at commit, so a busy relay gets one only when seats become free. Captures wait for
   // its next poll, which also makes their batches larger.
   if (changes.refunds.length > 0) await sql`SELECT pg_notify(${OUTBOX_CHANNEL}, '')`.execute(transaction);
@@ -42,19 +38,27 @@ export async function writeLedger(
 
 async function updateOrders(transaction: BookingTransaction, orders: readonly StoredOrder[]): Promise<void> {
   if (orders.length === 0) return;
-  await sql`
-    UPDATE orders SET
-      status = changed.status,
-      reason = changed.reason,
-      payment_reference = changed.payment_reference,
-      settled_at = CASE WHEN changed.status <> 'PENDING' THEN coalesce(orders.settled_at, now()) END
-    FROM unnest(
-      ${orders.map((order) => order.orderId)}::uuid[],
-      ${orders.map((order) => order.status)}::text[],
-      ${orders.map((order) => order.reason)}::text[],
-      ${orders.map((order) => order.paymentReference)}::text[]
-    ) AS changed (id, status, reason, payment_reference)
-    WHERE orders.id = changed.id`.execute(transaction);
+  const changed = rowsOf(orders, {
+    id: ['uuid', (order) => order.orderId],
+    status: ['text', (order) => order.status],
+    reason: ['text', (order) => order.reason],
+    payment_reference: ['text', (order) => order.paymentReference],
+  });
+  await transaction
+    .updateTable('orders')
+    .from(changed.as('changed'))
+    .set((eb) => ({
+      status: eb.ref('changed.status'),
+      reason: eb.ref('changed.reason'),
+      payment_reference: eb.ref('changed.payment_reference'),
+      settled_at: eb
+        .case()
+        .when('changed.status', '<>', 'PENDING')
+        .then(eb.fn.coalesce('orders.settled_at', databaseNow))
+        .end(),
+    }))
+    .whereRef('orders.id', '=', 'changed.id')
+    .execute();
 }
 
 async function updateReservations(
@@ -62,45 +66,79 @@ async function updateReservations(
   reservations: readonly StoredReservation[],
 ): Promise<void> {
   if (reservations.length === 0) return;
-  await sql`
-    UPDATE reservations SET status = changed.status, reason = changed.reason, ended_at = now()
-    FROM unnest(
-      ${reservations.map((reservation) => reservation.reservationId)}::uuid[],
-      ${reservations.map((reservation) => reservation.status)}::text[],
-      ${reservations.map((reservation) => reservation.reason)}::text[]
-    ) AS changed (id, status, reason)
-    WHERE reservations.id = changed.id`.execute(transaction);
+  const changed = rowsOf(reservations, {
+    id: ['uuid', (reservation) => reservation.reservationId],
+    status: ['text', (reservation) => reservation.status],
+    reason: ['text', (reservation) => reservation.reason],
+  });
+  await transaction
+    .updateTable('reservations')
+    .from(changed.as('changed'))
+    .set((eb) => ({ status: eb.ref('changed.status'), reason: eb.ref('changed.reason'), ended_at: databaseNow }))
+    .whereRef('reservations.id', '=', 'changed.id')
+    .execute();
 }
 
 /**
- * No conflict is expected, because the ledger has decided under locks. If a writer bypassed the locks, the unique
- * index rejects the row and the transaction runs again on the current state, which distinguishes a duplicate from a
- * sold seat.
+ * One statement, because buyers wait for each round trip.
+ *
+ * No conflict is expected, because the ledger has decided under locks. If a writer bypassed the locks, the unique index
+ * rejects the row and the transaction runs again on the current state, which distinguishes a duplicate from a sold seat.
+ * `ON CONFLICT DO NOTHING` with a row count would detect the same, but costs a fifth more per row.
  */
-function reservationInsertion(reservations: LedgerChanges['insertedReservations']): RawBuilder<unknown> {
-  return sql`
-    INSERT INTO reservations (id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
-                              occurred_at, source_partition, source_offset, ended_at, admitted_at)
-    SELECT id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
-           to_timestamp(occurred_at / 1000.0), source_partition, source_offset,
-           CASE WHEN status <> 'CONFIRMED' THEN now() END,
-           (SELECT admitted_at FROM admissions WHERE reservation_id = new_reservation.id)
-    FROM unnest(
-      ${reservations.map((reservation) => reservation.reservationId)}::uuid[],
-      ${reservations.map((reservation) => reservation.orderId)}::uuid[],
-      ${reservations.map((reservation) => reservation.eventId)}::text[],
-      ${reservations.map((reservation) => reservation.seatId)}::text[],
-      ${reservations.map((reservation) => reservation.userId)}::text[],
-      ${reservations.map((reservation) => reservation.epoch)}::bigint[],
-      ${reservations.map((reservation) => reservation.status)}::text[],
-      ${reservations.map((reservation) => reservation.reason)}::text[],
-      ${reservations.map((reservation) => reservation.price.amount)}::integer[],
-      ${reservations.map((reservation) => reservation.price.currency)}::text[],
-      ${reservations.map((reservation) => reservation.occurredAt)}::bigint[],
-      ${reservations.map((reservation) => reservation.source?.partition ?? null)}::integer[],
-      ${reservations.map((reservation) => reservation.source?.offset ?? null)}::bigint[]
-    ) AS new_reservation (id, order_id, event_id, seat_id, user_id, epoch, status, reason, price, currency,
-                          occurred_at, source_partition, source_offset)`;
+async function insertNewRows(
+  transaction: BookingTransaction,
+  { insertedOrders, insertedReservations }: LedgerChanges,
+  messages: readonly NewMessage[],
+): Promise<void> {
+  if (insertedOrders.length + insertedReservations.length + messages.length === 0) return;
+  try {
+    await transaction
+      .with('new_reservations', () => reservationInsertion(transaction, insertedReservations))
+      .with('new_orders', () => orderInsertion(transaction, insertedOrders))
+      .with('new_messages', () => outboxInsertion(transaction, messages))
+      .selectNoFrom(wakeSleepingRelay(transaction, messages))
+      .execute();
+  } catch (cause) {
+    if (!isUniqueViolation(cause)) throw cause;
+    throw new ConcurrentChangeError('another transaction has already inserted one of these rows', { cause });
+  }
+}
+
+function reservationInsertion(
+  transaction: BookingTransaction,
+  reservations: LedgerChanges['insertedReservations'],
+): Insertion<'reservations'> {
+  const rows = rowsOf(reservations, {
+    id: ['uuid', (reservation) => reservation.reservationId],
+    order_id: ['uuid', (reservation) => reservation.orderId],
+    event_id: ['text', (reservation) => reservation.eventId],
+    seat_id: ['text', (reservation) => reservation.seatId],
+    user_id: ['text', (reservation) => reservation.userId],
+    epoch: ['bigint', (reservation) => reservation.epoch],
+    status: ['text', (reservation) => reservation.status],
+    reason: ['text', (reservation) => reservation.reason],
+    price: ['integer', (reservation) => reservation.price.amount],
+    currency: ['text', (reservation) => reservation.price.currency],
+    source_partition: ['integer', (reservation) => reservation.source?.partition ?? null],
+    source_offset: ['bigint', (reservation) => reservation.source?.offset ?? null],
+    occurred_ms: ['bigint', (reservation) => reservation.occurredAt],
+  });
+  const copied = rows.columns.filter((column) => column !== 'occurred_ms');
+  return transaction
+    .insertInto('reservations')
+    .columns([...copied, 'occurred_at', 'ended_at', 'admitted_at'])
+    .expression(
+      transaction
+        .selectFrom(rows.as('new'))
+        .select(copied)
+        .select((eb) => [
+          sql<Date>`to_timestamp(${eb.ref('occurred_ms')} / 1000.0)`.as('occurred_at'),
+          eb.case().when('status', '<>', 'CONFIRMED').then(databaseNow).end().as('ended_at'),
+          // After a restore, the door's record can be replayed before its order.
+          eb.selectFrom('admissions').select('admitted_at').whereRef('reservation_id', '=', 'new.id').as('admitted_at'),
+        ]),
+    );
 }
 
 /** Written in the same transaction as the decisions that cause them (P3). */
@@ -125,19 +163,4 @@ function messagesOf(
     ...payments.map(toPaymentMessage),
   ];
   return messages.map((message) => ({ ...message, traceContext: traceContextOf(message.payload.orderId) }));
-}
-
-/**
- * Converts a unique violation to a `ConcurrentChangeError`. `ON CONFLICT DO NOTHING` with a row count would detect the
- * same, but costs a fifth more per row.
- */
-async function rethrowUniqueViolation(insertion: Promise<unknown>): Promise<void> {
-  try {
-    await insertion;
-  } catch (error) {
-    if (!isUniqueViolation(error)) throw error;
-    throw new ConcurrentChangeError('another transaction has already inserted one of these rows', {
-      cause: error,
-    });
-  }
 }

@@ -9,11 +9,12 @@
  */
 import { type PaymentEvent, paymentEvents } from '@seatlog/booking';
 import type { TraceContext } from '@seatlog/service/tracing';
-import { type RawBuilder, sql } from 'kysely';
+import { type AliasedExpression, sql } from 'kysely';
 import { compileOnce } from '../connection/compile-once.ts';
-import type { BookingDatabase } from '../connection/database.ts';
-import { ageMs, anyOf, fromNow } from '../connection/expressions.ts';
+import type { BookingDatabase, Insertion } from '../connection/database.ts';
+import { ageMs, anyOf, anyRowOf, databaseNow, fromNow } from '../connection/expressions.ts';
 import { databaseTime } from '../connection/replaying.ts';
+import { probeEach, rowsOf } from '../connection/rows-of.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../connection/transaction.ts';
 import { STUCK_AFTER_ATTEMPTS } from '../health/stuck-work.ts';
 import { FIRST_MESSAGE, OUTBOX_CHANNEL } from './outbox-channel.ts';
@@ -49,26 +50,45 @@ export function toPaymentMessage(payload: PaymentEvent): NewMessage {
   return { messageId: payload.messageId, topic: paymentEvents.name, recordKey: payload.orderId, payload };
 }
 
-/**
- * The ids increase in the order of the list. A message that is already in the outbox is skipped. If the outbox was empty,
- * the relay may be asleep, so it is notified. The `writes` that cause the messages become parts of the same statement.
- */
 export async function insertIntoOutbox(
   transaction: BookingTransaction,
   messages: readonly NewMessage[],
-  writes: readonly RawBuilder<unknown>[] = [],
 ): Promise<void> {
-  if (messages.length + writes.length === 0) return;
-  const parts = writes.map((write, index) => sql`${sql.raw(`write_${index}`)} AS (${write}), `);
-  await sql`
-    WITH ${sql.join(parts, sql``)} inserted AS (
-      INSERT INTO outbox (message_id, topic, record_key, payload, trace_context)
-      SELECT * FROM jsonb_to_recordset(${JSON.stringify(messages)}::jsonb)
-        AS message ("messageId" uuid, topic text, "recordKey" text, payload jsonb, "traceContext" jsonb)
-      ON CONFLICT (message_id) DO NOTHING
-    )
-    SELECT pg_notify(${OUTBOX_CHANNEL}, ${FIRST_MESSAGE})
-    WHERE ${messages.length > 0} AND (SELECT max(id) FROM outbox) IS NULL`.execute(transaction);
+  if (messages.length === 0) return;
+  await transaction
+    .with('new_messages', () => outboxInsertion(transaction, messages))
+    .selectNoFrom(wakeSleepingRelay(transaction, messages))
+    .execute();
+}
+
+/** The ids increase in the order of the list. A message that is already in the outbox is skipped. */
+export function outboxInsertion(database: BookingDatabase, messages: readonly NewMessage[]): Insertion<'outbox'> {
+  const rows = rowsOf(messages, {
+    message_id: ['uuid', (message) => message.messageId],
+    topic: ['text', (message) => message.topic],
+    record_key: ['text', (message) => message.recordKey],
+    payload: ['jsonb', (message) => JSON.stringify(message.payload)],
+    trace_context: ['jsonb', ({ traceContext }) => (traceContext === undefined ? null : JSON.stringify(traceContext))],
+  });
+  return database
+    .insertInto('outbox')
+    .columns(rows.columns)
+    .expression(database.selectFrom(rows.as('new')).selectAll())
+    .onConflict((conflict) => conflict.column('message_id').doNothing());
+}
+
+/**
+ * Notifies the relay if the outbox was empty, because it may be asleep then. Select it in the statement that inserts the
+ * messages, which does not see them yet.
+ */
+export function wakeSleepingRelay(
+  database: BookingDatabase,
+  messages: readonly NewMessage[],
+): AliasedExpression<unknown, 'notified'> {
+  const lastId = database.selectFrom('outbox').select(({ fn }) => fn.max('id').as('id'));
+  return sql`(
+    SELECT pg_notify(${OUTBOX_CHANNEL}, ${FIRST_MESSAGE}) WHERE ${messages.length > 0} AND ${lastId} IS NULL
+  )`.as('notified');
 }
 
 export async function isOutboxEmpty(database: BookingDatabase): Promise<boolean> {
@@ -93,8 +113,6 @@ export interface ClaimOptions {
   readonly seen?: number;
 }
 
-type OutboxRow = Omit<OutboxMessage, 'traceContext'> & { readonly traceContext: TraceContext | null };
-
 /**
  * Returns the claimed messages sorted by id. Publish the messages of a key in this order, and none after a failed one.
  *
@@ -109,39 +127,78 @@ export async function claimOutbox(database: BookingDatabase, options: ClaimOptio
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
     if (seen !== undefined) [stamp] = (await transaction.executeQuery(raisePublishedUntil(transaction, seen))).rows;
     if (stamp === undefined) return { rows: [] };
-    // No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog
-    // with itself row by row.
-    return sql<OutboxRow>`
-      WITH heads AS (
-        SELECT topic, record_key FROM outbox AS head
-        WHERE topic <> ALL(${exceptTopics}::text[]) AND NOT EXISTS (
-          SELECT FROM outbox AS other
-          WHERE other.topic = head.topic AND other.record_key = head.record_key
-            AND (other.id < head.id OR other.claimed_until BETWEEN now() AND ${fromNow(leaseMs + LEASE_MARGIN_MS)})
-          OFFSET 0
-        )
-        ORDER BY head.id LIMIT ${limit}
-      ), runs AS (
-        SELECT message.* FROM heads CROSS JOIN LATERAL (
-          SELECT id, pg_column_size(payload) AS bytes FROM outbox
-          WHERE topic = heads.topic AND record_key = heads.record_key OFFSET 0
-        ) AS message
-        ORDER BY message.id LIMIT ${limit}
-      ), sized AS (
-        SELECT id, sum(bytes) OVER (ORDER BY id) - bytes AS bytes_before FROM runs
-      )
-      UPDATE outbox SET
-        claimed_by = ${claimant},
-        claimed_until = now() + ${leaseMs} * interval '1 millisecond',
-        attempts = attempts + 1
-      WHERE id = ANY(ARRAY(SELECT id FROM sized WHERE bytes_before < ${MAX_CLAIM_BYTES}))
-      RETURNING id, message_id AS "messageId", topic, record_key AS "recordKey", payload, attempts - 1 AS attempts,
-                created_at AS "createdAt", trace_context AS "traceContext"`.execute(transaction);
+    const horizonMs = leaseMs + LEASE_MARGIN_MS;
+    return transaction.executeQuery(claim(transaction, claimant, limit, leaseMs, horizonMs, exceptTopics));
   });
   return claimed.rows
     .map((row) => ({ ...row, ...stamp, traceContext: row.traceContext ?? undefined }))
     .sort((a, b) => a.id - b.id);
 }
+
+/**
+ * No joins, only index probes. The outbox is usually empty when it is analyzed, so the planner would join a backlog with
+ * itself row by row. A claim that ends after `horizonMs` is void.
+ */
+const claim = compileOnce(
+  (database, claimant: string, limit: number, leaseMs: number, horizonMs: number, exceptTopics: readonly string[]) =>
+    database
+      // The keys whose oldest message may be claimed.
+      .with('heads', (query) =>
+        query
+          .selectFrom('outbox as head')
+          .select(['topic', 'record_key'])
+          .where('topic', '<>', sql<string>`ALL(${exceptTopics}::text[])`)
+          .where(({ not, exists, selectFrom }) => {
+            const blockers = selectFrom('outbox as other')
+              .select('other.id')
+              .whereRef('other.topic', '=', 'head.topic')
+              .whereRef('other.record_key', '=', 'head.record_key')
+              .where((eb) =>
+                eb('other.id', '<', eb.ref('head.id')).or(
+                  eb.between('other.claimed_until', databaseNow, fromNow(horizonMs)),
+                ),
+              );
+            return not(exists(probeEach(blockers)));
+          })
+          .orderBy('head.id')
+          .limit(limit),
+      )
+      // The oldest messages of those keys.
+      .with('runs', (query) =>
+        query
+          .selectFrom('heads')
+          .crossJoinLateral((eb) =>
+            eb
+              .selectFrom('outbox')
+              .select(({ fn }) => ['id', fn<number>('pg_column_size', ['payload']).as('bytes')])
+              .whereRef('outbox.topic', '=', 'heads.topic')
+              .whereRef('outbox.record_key', '=', 'heads.record_key')
+              .$call(probeEach)
+              .as('message'),
+          )
+          .selectAll('message')
+          .orderBy('message.id')
+          .limit(limit),
+      )
+      .with('sized', (query) =>
+        query.selectFrom('runs').select(['id', sql<number>`sum(bytes) OVER (ORDER BY id) - bytes`.as('bytes_before')]),
+      )
+      .updateTable('outbox')
+      .set((eb) => ({ claimed_by: claimant, claimed_until: fromNow(leaseMs), attempts: eb('attempts', '+', 1) }))
+      .where('id', '=', ({ selectFrom }) =>
+        anyRowOf(selectFrom('sized').select('sized.id').where('bytes_before', '<', MAX_CLAIM_BYTES)),
+      )
+      .returning((eb) => [
+        'id',
+        'message_id as messageId',
+        'topic',
+        'record_key as recordKey',
+        'payload',
+        eb('attempts', '-', 1).as('attempts'),
+        'created_at as createdAt',
+        'trace_context as traceContext',
+      ]),
+);
 
 /**
  * Each claim gets a later timestamp than the one before, also after the clock has gone back. A backup would otherwise
@@ -200,13 +257,24 @@ export async function postponeOutbox(
   claimant: string,
   failed: readonly FailedPublication[],
 ): Promise<void> {
-  const rows = failed.flatMap(({ ids, delayMs, ...cause }) =>
-    ids.map((id, index) => ({ id, delayMs, ...(index === 0 && cause) })),
-  );
-  await sql`
-    UPDATE outbox SET claimed_until = now() + "delayMs" * interval '1 millisecond', error = failed.error, error_code = code
-    FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb) AS failed (id bigint, "delayMs" float8, error text, code text)
-    WHERE outbox.id = failed.id AND claimed_by = ${claimant}`.execute(database);
+  const messages = failed.flatMap((failure) => failure.ids.map((id, index) => ({ id, failure, isCause: index === 0 })));
+  const rows = rowsOf(messages, {
+    id: ['bigint', ({ id }) => id],
+    delay_ms: ['float8', ({ failure }) => failure.delayMs],
+    error: ['text', ({ failure, isCause }) => (isCause ? failure.error : null)],
+    code: ['text', ({ failure, isCause }) => (isCause ? failure.code : null)],
+  });
+  await database
+    .updateTable('outbox')
+    .from(rows.as('failed'))
+    .set(({ ref }) => ({
+      claimed_until: fromNow(ref('failed.delay_ms')),
+      error: ref('failed.error'),
+      error_code: ref('failed.code'),
+    }))
+    .whereRef('outbox.id', '=', 'failed.id')
+    .where('claimed_by', '=', claimant)
+    .execute();
 }
 
 export interface OutboxBacklog {
