@@ -64,7 +64,7 @@ export class LockStep {
   }
 }
 
-/** The payment and the seats have the form in which Redis keeps the requests of earlier releases. */
+/** Redis stores this with each request, so a change of its form would turn retries into mismatches. */
 function fingerprintOf({ command, seatIds }: CheckedRequest): string {
   const parts = [command.payment?.method ?? '', command.payment?.cardToken ?? '', ...seatIds];
   const others = COMPARED.filter((name) => name !== 'payment' && name !== 'seats' && (command[name] ?? null) !== null);

@@ -42,9 +42,7 @@ export class RespondStep {
   /** Nothing is paid or published again. */
   async replay(earlier: EarlierOrder): Promise<CheckoutResponse> {
     if ('response' in earlier) {
-      const acceptance = decodeAcceptance(earlier.response);
-      const response = acceptance === null ? withOrderId(earlier.response) : toResponse(acceptance);
-      return { body: JSON.stringify(response), isReplayed: true };
+      return { body: JSON.stringify(toResponse(decodeAcceptance(earlier.response))), isReplayed: true };
     }
     const body = await this.#store(earlier.sold);
     this.logger.info({ orderId: earlier.sold.orderId }, 'rebuilt a lost response');
@@ -91,10 +89,4 @@ function toResponse({ order, token, lockedUntil, records }: Acceptance): Accepte
       })),
     }),
   };
-}
-
-/** Releases up to 0.2.0 stored the id of the order as `reservationId`. */
-function withOrderId(response: string): AcceptedReservation {
-  const { reservationId, ...accepted } = JSON.parse(response) as AcceptedReservation & { reservationId: string };
-  return { ...accepted, orderId: reservationId };
 }

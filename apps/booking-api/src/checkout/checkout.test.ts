@@ -268,10 +268,9 @@ describe('POST /events/:id/reservations', () => {
     ]);
   });
 
-  it('recognises the request and the response that an earlier release has stored', async () => {
-    const stored = { type: 'completed', response: '{"reservationId":"r"}' } as const;
-    using acquire = vi.spyOn(fixture.seatLock, 'acquire').mockResolvedValue(stored);
-    expect((await reserve(fixture.app, { body: order })).body).toEqual({ orderId: 'r' });
+  it('gives a request the fingerprint that an earlier release has stored for it', async () => {
+    using acquire = vi.spyOn(fixture.seatLock, 'acquire');
+    await reserve(fixture.app, { body: order });
     expect(acquire.mock.lastCall?.[0].fingerprint).toBe(requestFingerprint(['card', 'tok_ok', seat(1)]));
   });
 

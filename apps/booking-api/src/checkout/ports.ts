@@ -62,7 +62,7 @@ export class SeatLimits {
   }
 }
 
-/** Responses that an earlier release has stored under other keys. By default, there are none. */
+/** Responses that are stored under another session id, as after a change of the secret. By default, there are none. */
 export class FormerResponses {
   /** Called if the seats are taken, because they may belong to this very request. */
   async find(_command: OrderCommand, _lock: AcquireRequest): Promise<string | null> {

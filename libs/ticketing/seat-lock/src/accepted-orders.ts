@@ -1,5 +1,5 @@
 /** The stored responses are the only other copy of an order that waits in the log (T17). They expire with their keys. */
-import { decodeAcceptance, type PlacedOrder, readStatusToken } from '@seatlog/booking';
+import { decodeAcceptance, type PlacedOrder } from '@seatlog/booking';
 import { eventIdOfKey, requestKey } from './keys.ts';
 import { type RedisClient, scanKeys } from './redis-connection.ts';
 
@@ -13,19 +13,17 @@ export async function* scanAcceptedOrders(
     const wanted = keys.filter((key) => eventIds?.has(eventIdOfKey(key)) ?? true);
     const requests = await Promise.all(wanted.map((key) => redis.hgetall(key)));
     yield requests.flatMap((request) => {
-      const order = orderOf(responseOf(request));
-      return order === null ? [] : { ...order, paymentReference: request['payment'] || null };
+      const response = responseOf(request);
+      return response === ''
+        ? []
+        : { ...decodeAcceptance(response).order, paymentReference: request['payment'] || null };
     });
   }
 }
 
 /** Returns the response in the hash of a request, or '' if it has none. lua/complete.lua defines the fields. */
 export function responseOf(request: Readonly<Record<string, string>>): string {
-  let response = request['response'] ?? '';
+  let response = '';
   for (let part = 1; part in request; part += 1) response += request[part];
   return response;
-}
-
-function orderOf(stored: string): PlacedOrder | null {
-  return decodeAcceptance(stored)?.order ?? readStatusToken(/"token":"([^"]+)"/.exec(stored)?.[1] ?? '');
 }

@@ -56,7 +56,7 @@ describeTopologies('idempotency key', { clusterTags: 'long' }, (topology) => {
     expect(await fixture.redis.pttl(key)).toBeGreaterThan(0);
   });
 
-  it('finds the accepted orders, also in a response that 0.3.0 has stored', async () => {
+  it('finds the accepted orders, and no attempt that is still open', async () => {
     const orderOf = (userId: string, seatId: string) => ({
       orderId: randomUUID(),
       eventId: 'gala',
@@ -71,11 +71,9 @@ describeTopologies('idempotency key', { clusterTags: 'long' }, (topology) => {
       encodeAcceptance({ token: signStatusToken(ann, 'secret'), lockedUntil: 1 }),
       'pay-ann',
     );
-    const request = requestOf('bob', [OTHER_SEAT]);
-    const response = JSON.stringify({ token: signStatusToken(bob, 'secret') });
-    const key = requestKey(tagOf(fixture.redis, OTHER_SEAT), 'bob', request.idempotencyKey);
-    await fixture.redis.hset(key, { fingerprint: request.fingerprint, state: 'done', response });
-    expect(await fixture.lock.acquire(request)).toEqual({ type: 'completed', response });
+    const free = await acquired(fixture.lock, requestOf('bob', [OTHER_SEAT]));
+    await fixture.lock.complete(free, encodeAcceptance({ token: signStatusToken(bob, 'secret'), lockedUntil: 1 }));
+    await acquired(fixture.lock, requestOf('cy', [THIRD_SEAT]));
     const found = (await Array.fromAsync(fixture.lock.acceptedOrders())).flat();
     expect(found.toSorted((a, b) => a.userId.localeCompare(b.userId))).toEqual([
       { ...ann, paymentReference: 'pay-ann' },

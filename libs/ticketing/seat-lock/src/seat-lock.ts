@@ -145,12 +145,9 @@ export class SeatLock {
     return this.#orders.acquire(request);
   }
 
-  /**
-   * Returns the response that release 0.1.0 stored for the same request, or null. That release had no sessions, so its
-   * idempotency keys belong to the user. It did not run on a Redis Cluster.
-   */
-  async readUserResponse(userId: string, request: AcquireRequest): Promise<string | null> {
-    const key = requestKey(request.eventId, userId, request.idempotencyKey);
+  /** Returns the stored response of this request, or null. It finds none on a Redis Cluster, where each section has its own. */
+  async readResponse(request: AcquireRequest): Promise<string | null> {
+    const key = requestKey(request.eventId, request.sessionId, request.idempotencyKey);
     const stored = await this.#redis.hgetall(key).catch(rethrow);
     return (stored['fingerprint'] === request.fingerprint && responseOf(stored)) || null;
   }

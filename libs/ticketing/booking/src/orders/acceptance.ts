@@ -1,6 +1,6 @@
 /**
  * What the response to an accepted order is built from. Redis keeps it for retries instead of the response, which is four
- * times as long. The format is a JSON array, so it differs from the responses that releases up to 0.3.0 have stored.
+ * times as long.
  */
 import { readStatusToken } from '../tokens/status-token.ts';
 import type { PlacedOrder } from './order-request.ts';
@@ -22,9 +22,7 @@ export function encodeAcceptance({ token, lockedUntil, records }: Omit<Acceptanc
   return JSON.stringify([token, lockedUntil, positions] satisfies Stored);
 }
 
-/** Returns null for a stored response. */
-export function decodeAcceptance(text: string): Acceptance | null {
-  if (!text.startsWith('[')) return null;
+export function decodeAcceptance(text: string): Acceptance {
   const [token, lockedUntil, positions] = JSON.parse(text) as Stored;
   const order = readStatusToken(token);
   if (order === null) throw new TypeError('a stored acceptance has no valid status token');

@@ -140,7 +140,7 @@ local function repeat_request(request)
     return { 'mismatch' }
   end
   if request.state == 'done' then
-    return { 'completed', request.response or read_response() }
+    return { 'completed', read_response() }
   end
   local busy = request.state == 'open' and request.claim ~= claim and in_flight(tonumber(request.lease))
   if busy then
@@ -199,7 +199,7 @@ local function recover_attempt()
 end
 
 local request = read_hash(request_key,
-  { 'fingerprint', 'state', 'claim', 'token', 'lease', 'order', 'epochs', 'response', 'joined', 'prices', 'declined', 'reason' })
+  { 'fingerprint', 'state', 'claim', 'token', 'lease', 'order', 'epochs', 'joined', 'prices', 'declined', 'reason' })
 if request.fingerprint then
   return repeat_request(request)
 end
