@@ -50,3 +50,16 @@ jobs:
           echo "SEEDS=$seeds" >> "$GITHUB_ENV"
           echo "$seeds" | tee -a "$GITHUB_STEP_SUMMARY"
       - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" $SEEDS npm run test:long
+
+  # The other jobs check the whole repository at once, so only this one shows that each project's targets work alone.
+  nx:
+    name: Targets of Nx
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version-file: .nvmrc, cache: npm }
+      - uses: ./.github/actions/test-programs
+      - run: npm run build && npx nx run-many -t lint typecheck test
