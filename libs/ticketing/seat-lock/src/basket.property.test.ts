@@ -41,7 +41,7 @@ describe.each(topologies)(
       await fc.assert(sale, { numRuns: 100 });
     });
 
-    const ownerChecks = ['and value[3] == basket and value[4] == session', 'and not owned[label]'];
+    const ownerChecks = ['and seat.basket == basket_token and seat.session == session', 'and not owned[label]'];
     it.each(topology === 'cluster' ? [] : ownerChecks)(
       'negative control: fails without the owner check "%s"',
       async (ownerCheck) => {

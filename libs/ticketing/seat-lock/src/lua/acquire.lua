@@ -32,7 +32,7 @@ local seats, prices, last_epochs = {}, fields(current_prices), redis.call('HMGET
 local is_from_basket = false
 for i, value in ipairs(redis.call('MGET', unpack(seat_keys))) do
   local seat = parse_seat(value)
-  local is_in_basket = seat.basket == basket_token and seat.session == session
+  local is_in_basket = seat.kind == IN_BASKET and seat.basket == basket_token and seat.session == session
   local is_held = seat.kind == HELD and seat.session == session
   if prices[i] and (is_in_basket or is_held) then
     prices[i] = seat.price or prices[i]
