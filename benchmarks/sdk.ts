@@ -18,13 +18,13 @@ import { inTurns } from './runner/rounds.ts';
 import type { RunResult } from './sdk/measured-run.ts';
 import { CONTENDERS, type SdkContender, type ShapeName, SHAPES } from './sdk/shapes.ts';
 
-export interface Ratios {
+interface Ratios {
   readonly toBestPeer: number;
   readonly toKafkajs: number;
   readonly toPlatformatic: number;
 }
 
-export interface ShapeReport {
+interface ShapeReport {
   readonly shape: ShapeName;
   readonly rates: Readonly<Partial<Record<SdkContender, number>>>;
   /** CPU time of the client process per record, in microseconds. */
@@ -36,7 +36,7 @@ export interface ShapeReport {
   readonly cpuRatios: Ratios;
 }
 
-export interface SdkReport {
+interface SdkReport {
   readonly benchmark: 'sdk';
   readonly node: string;
   readonly broker: string;
@@ -52,12 +52,7 @@ const MEASURED_RUN = fileURLToPath(new URL('sdk/measured-run.ts', import.meta.ur
 const STUB_BROKER = fileURLToPath(new URL('sdk/stub-broker.ts', import.meta.url));
 const execute = promisify(execFile);
 
-export async function run(
-  rounds: number,
-  seconds: number,
-  shapes: readonly ShapeName[],
-  brokers: string,
-): Promise<SdkReport> {
+async function run(rounds: number, seconds: number, shapes: readonly ShapeName[], brokers: string): Promise<SdkReport> {
   await using stubBroker = brokers === 'stub' ? await startChild([STUB_BROKER]) : null;
   const address = stubBroker === null ? brokers : `127.0.0.1:${stubBroker.port}`;
   const subjects = shapes.flatMap((shape) => contendersFor(shape).map((contender) => ({ shape, contender })));
@@ -136,7 +131,7 @@ function roundToHundredths(value: number): number {
   return Math.round(value * 100) / 100;
 }
 
-export function formatReport(sdk: SdkReport): string {
+function formatReport(sdk: SdkReport): string {
   const thousands = (value: number | undefined): string => (value === undefined ? '-' : `${Math.round(value / 1000)}k`);
   const rows = sdk.shapes.map(({ shape, rates, ratios, cpuRatios }) => [
     shape,
@@ -154,18 +149,14 @@ export function formatReport(sdk: SdkReport): string {
   return table([header, ...rows, ...p50s]);
 }
 
-if (import.meta.main) {
-  const { rounds, seconds, shapes, target: brokers } = readArguments('sdk');
-  const requestedShapes = shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
-  // Only the stub broker has endless topics to consume.
-  const names = (requestedShapes as ShapeName[]).filter(
-    (name) => brokers === 'stub' || SHAPES[name].type === 'produce',
-  );
-  const sdk = await run(rounds, seconds, names, brokers);
-  const lines = [formatReport(sdk)];
-  if (sdk.batching !== null) {
-    const { batched, singles, ratio } = sdk.batching;
-    lines.push(`batches of 1000 x 100 B: ${batched} records/s, one at a time: ${singles} records/s: ${ratio}x`);
-  }
-  printReport(lines.join('\n'), sdk);
+const { rounds, seconds, shapes, target: brokers } = readArguments('sdk');
+const requestedShapes = shapes === 'all' ? Object.keys(SHAPES) : shapes.split(',');
+// Only the stub broker has endless topics to consume.
+const names = (requestedShapes as ShapeName[]).filter((name) => brokers === 'stub' || SHAPES[name].type === 'produce');
+const sdk = await run(rounds, seconds, names, brokers);
+const lines = [formatReport(sdk)];
+if (sdk.batching !== null) {
+  const { batched, singles, ratio } = sdk.batching;
+  lines.push(`batches of 1000 x 100 B: ${batched} records/s, one at a time: ${singles} records/s: ${ratio}x`);
 }
+printReport(lines.join('\n'), sdk);

@@ -9,7 +9,6 @@ import { isLongRun } from './long-run.ts';
 
 /** The smallest arguments of the benchmarks that can end within seconds. */
 const BRIEF = {
-  codec: '1',
   sdk: '1 0.1 sequential-100',
   'order-cost': '--rate 10 --seconds 1 --rounds 1',
   outages: 'mail --faults refused --seconds 1',
@@ -17,25 +16,11 @@ const BRIEF = {
 
 /** These take minutes together, even with their smallest arguments. Only `npm run test:long` lets them end. */
 const SLOW = {
-  yardstick: '',
-  log: '1',
-  broker: '1 1',
   followers: '1 10',
   overload: '--crowd --rates 10 --seconds 1',
   'old-sales': '--orders 1 --events 1 --sold 0 --rounds 1',
   soak: '40s --rate 1',
   figures: 'followers --small --runs 1',
-};
-
-/** The keys that the changelog names. */
-const COMPARISON = {
-  title: expect.any(String),
-  rows: expect.arrayContaining([
-    expect.objectContaining({ rateOfFirst: expect.any(Number), cpuMicrosPerUnit: expect.any(Number) }),
-  ]),
-};
-const DOCUMENTED: Record<string, object> = {
-  codec: { results: expect.arrayContaining([expect.objectContaining(COMPARISON)]) },
 };
 
 const NEED_KAFKA = ['kafka', 'scale-out'];
@@ -58,7 +43,7 @@ for (const [name, args] of Object.entries(isLongRun ? { ...BRIEF, ...SLOW } : BR
     const run = start(name, args);
     expect((await run.exited).code, run.output).toBe(0);
     const report = run.output.split('\n').findLast((line) => line.startsWith('{'));
-    expect(JSON.parse(report ?? '{}'), run.output).toMatchObject({ benchmark: name, ...DOCUMENTED[name] });
+    expect(JSON.parse(report ?? '{}'), run.output).toMatchObject({ benchmark: name });
   });
 }
 

@@ -16,16 +16,6 @@ const FAULTS = ['refused', 'frozen', 'silent'] as const;
 const faults = (text: string): (typeof FAULTS)[number][] => parseList(text).map((each) => parseChoice(each, FAULTS));
 
 export const BENCHMARKS = {
-  yardstick: { measures: 'the speed of the machine, as the CPU time of a bare HTTP route' },
-  codec: {
-    measures: 'encoding, decoding and checksums, beside two other clients',
-    positionals: { rounds: integer(11) },
-  },
-  log: { measures: 'a partition log beside the system calls that it uses', positionals: { rounds: integer(9) } },
-  broker: {
-    measures: 'the CPU time of produce and fetch, beside minimal servers',
-    positionals: { rounds: integer(5), mebibytes: decimal(128) },
-  },
   sdk: {
     measures: "the client beside KafkaJS and Platformatic's client",
     positionals: {

@@ -8,21 +8,15 @@ export interface Child extends AsyncDisposable {
   readonly port: number;
 }
 
-/**
- * Starts Node.js and waits until the output contains a port. `portOf` returns the port in a line of output, or null if
- * there is none. Default: the field `port`.
- */
-export async function startChild(
-  nodeArguments: readonly string[],
-  portOf: (line: Record<string, unknown>) => number | null = ({ port }) => (typeof port === 'number' ? port : null),
-): Promise<Child> {
+/** Starts Node.js and waits until a line of its output is JSON with the field `port`. */
+export async function startChild(nodeArguments: readonly string[]): Promise<Child> {
   const dataDirectory = temporaryFolder('child').path;
   const findPort = (): number | undefined =>
     readFileSync(child.logFile, 'utf8')
       .split('\n')
       .slice(0, -1)
-      .map((line) => (line.startsWith('{') ? portOf(JSON.parse(line) as Record<string, unknown>) : null))
-      .find((port) => port !== null);
+      .map((line) => (line.startsWith('{') ? (JSON.parse(line) as { port?: number }).port : undefined))
+      .find((port) => port !== undefined);
   const child = new StackProcess({
     name: 'child',
     command: process.execPath,

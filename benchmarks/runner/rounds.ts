@@ -12,11 +12,6 @@ export async function repeat<Result>(
   return results.slice(warmUps);
 }
 
-/** Runs one round to warm up, and returns the results of the others. */
-export function afterWarmUp<Result>(rounds: number, measure: (round: number) => Promise<Result>): Promise<Result[]> {
-  return repeat(rounds, measure, 1);
-}
-
 /**
  * Measures each subject once, and returns the results in the order of the subjects. Another subject begins in each
  * round, so that noise from other processes and a drift of the machine affect all of them.

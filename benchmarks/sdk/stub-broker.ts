@@ -19,7 +19,7 @@ import {
   type Api,
   type RequestOf,
 } from '@seatlog/kafka-protocol';
-import { listen } from '../broker/listen.ts';
+import { listen } from './listen.ts';
 
 const CONSUME_TOPIC = /^consume-(\d+)$/;
 const BATCH_BYTES = 100_000;

@@ -22,7 +22,7 @@ export function benchmarksPage(): string {
     `[Performance](../performance.md) has the published figures. These benchmarks answer narrower questions on your own
 machine. Run one with \`npm run bench -- NAME\`. Without a name, they run one after another.
 Each script begins with its method, and ends its output with a line of JSON.`,
-    'The table shows the default of each argument. For `[rounds=5]`, write only the value, as in `npm run bench -- broker 3`.',
+    'The table shows the default of each argument. For `[rounds=3]`, write only the value, as in `npm run bench -- sdk 5`.',
     ...table(['name', 'measures', 'arguments'], rows),
   ]);
 }

@@ -2,7 +2,7 @@
  * Kysely types of the tables, which `migrations/` creates and explains. After you add a migration, `schema.test.ts` shows
  * what to change here. The type check then finds the statements of the builder that are affected.
  *
- * Statements that join a batch of rows are SQL text, which only their tests check. bigint columns are returned as
+ * Some statements are SQL text, which only their tests check. bigint columns are returned as
  * numbers (see `openDatabase`).
  */
 import type { EndReason, OrderSeat, OrderStatus, Payment, PaymentRefund, ReservationStatus } from '@seatlog/booking';
