@@ -5,7 +5,7 @@ import { readSessionOrders } from './read-session-orders.ts';
 it('P16: stores the session of an order, and returns the orders of one session, latest first', async () => {
   await using fixture = await databaseFixture();
   await fixture.reset();
-  const [first, second, other, old] = [
+  const [first, second, other, sessionless] = [
     orderOf('a', 1, 1, 2),
     orderOf('b', 1, 3),
     orderOf('c', 1, 4),
@@ -15,13 +15,12 @@ it('P16: stores the session of an order, and returns the orders of one session, 
     [first, 'ann'],
     [second, 'ann'],
     [other, 'bob'],
-    [old, undefined],
+    [sessionless, undefined],
   ] as const) {
     await fixture.apply(...created(order).map((event) => ({ ...event, sessionId })));
   }
   await fixture.apply(...cancelled(second));
-  expect(await readSessionOrders(fixture.database, { sessionId: 'ann', orderIds: [old.orderId], limit: 9 })).toEqual([
-    { ...old, status: 'CONFIRMED', endedSeatIds: [] },
+  expect(await readSessionOrders(fixture.database, { sessionId: 'ann', limit: 9 })).toEqual([
     { ...second, status: 'CANCELLED', endedSeatIds: [seat(3)] },
     { ...first, status: 'CONFIRMED', endedSeatIds: [] },
   ]);

@@ -1,7 +1,6 @@
 import type { OrderStatus, PlacedOrder } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
-import { anyOf } from '../connection/expressions.ts';
 
 export interface SessionOrder extends PlacedOrder {
   readonly status: OrderStatus;
@@ -11,8 +10,6 @@ export interface SessionOrder extends PlacedOrder {
 
 export interface SessionOrdersQuery {
   readonly sessionId: string;
-  /** Further orders of the session. A worker of an earlier release does not store the session. */
-  readonly orderIds: readonly string[];
   readonly limit: number;
 }
 
@@ -29,7 +26,7 @@ export function readSessionOrders(database: BookingDatabase, query: SessionOrder
         .where('reservations.status', '<>', 'CONFIRMED');
       return sql<string[]>`ARRAY${ended}`.as('endedSeatIds');
     })
-    .where((eb) => eb('session_id', '=', query.sessionId).or('id', '=', anyOf(query.orderIds)))
+    .where('session_id', '=', query.sessionId)
     .orderBy('created_at', 'desc')
     .orderBy('id')
     .limit(query.limit)
