@@ -34,7 +34,7 @@ it('F72: work gives way to a crowd on a busy machine, and continues when the cro
   // The machine is less busy because the work gives way.
   expect(await pass(5, { rate: 400, busy: 0.9 })).toBe(5);
   expect(policy.delayMs).toBe(13_500);
-  expect(await pass(20, { rate: 5, busy: 0.7 })).toBe(2);
+  expect(await pass(20, { rate: 5, busy: 0.7 })).toBe(1);
   expect(policy.delayMs).toBe(0);
 });
 
