@@ -22,8 +22,8 @@ export class Retries {
     this.#clock = clock;
   }
 
-  countServed(track: Track): void {
-    this.#scheduleOf(track).countServed();
+  countResponse(track: Track, status: number): void {
+    if (status < 500) this.#scheduleOf(track).countServed(status === 409);
   }
 
   /** Returns the value of `Retry-After` for a problem that invites a retry. */

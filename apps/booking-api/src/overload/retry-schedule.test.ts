@@ -64,8 +64,8 @@ function sell(crowd: Crowd) {
         refuse(buyer, now);
         continue;
       }
-      anyApi().countServed();
       const isFree = random.fraction() >= result.sold / seats;
+      anyApi().countServed(!isFree);
       leftMs -= (isFree ? COST_MS.order : COST_MS.taken) - COST_MS.refusal;
       if (isFree) {
         leftOrders -= 1;
@@ -86,7 +86,9 @@ const oneIn50 = (others: Habit) => (id: number) => (id % 50 === 0 ? 'follows' : 
 
 describe('F75: a crowd that comes back', () => {
   it.each([1, 2, 8])('buys the whole hall from %i APIs, and each buyer learns the outcome in time', (apis) => {
-    expect(sell({ ...SPIKE, apis })).toMatchObject({ sold: 4000, failed: 0, longestWait: MAX_RETRY_AFTER_SECONDS });
+    const { refusals, ...result } = sell({ ...SPIKE, apis });
+    expect(result).toMatchObject({ sold: 4000, failed: 0, longestWait: MAX_RETRY_AFTER_SECONDS });
+    expect(refusals).toBeLessThan(2 * SPIKE.buyers);
   });
 
   it.each([1, 8])('keeps %i APIs near their capacity at five times that rate, with few refusals', (apis) => {

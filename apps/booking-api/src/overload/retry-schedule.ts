@@ -17,6 +17,8 @@ export const MAX_RETRY_AFTER_SECONDS = 30;
  * shop idle. Much more would cost sales, because each client too many is refused again.
  */
 const OVERBOOKING = 1.25;
+/** A buyer whose seat is taken asks for another one at once, so such a response makes less room for the next buyer. */
+const CONFLICT_WEIGHT = 0.5;
 /** The rate is that of the best of the latest seconds in which the process has served anybody. */
 const MEASURED_SECONDS = 5;
 /** The least room in a second. During an outage, the measured rate may only be that of the few buyers before it. */
@@ -49,12 +51,13 @@ export class RetrySchedule {
   }
 
   /** Counts a request whose client need not repeat it. */
-  countServed(): void {
+  countServed(isConflict = false): void {
+    const weight = isConflict ? CONFLICT_WEIGHT : 1;
     const second = this.#second();
     const latest = this.#served.at(-1);
-    if (latest?.second === second) latest.count += 1;
+    if (latest?.second === second) latest.count += weight;
     else {
-      this.#served = [...this.#served.slice(-MEASURED_SECONDS), { second, count: 1 }];
+      this.#served = [...this.#served.slice(-MEASURED_SECONDS), { second, count: weight }];
       this.#forgetPast(second);
     }
   }

@@ -174,7 +174,7 @@ function addRetries(server: FastifyInstance, { gates: { retries } }: SheddingOpt
     return request.track ? retries.secondsFor(problem, request.track, clientOf(request)) : undefined;
   });
   server.addHook('onSend', ({ track }, reply, _payload, done) => {
-    if (track && reply.statusCode < 500) retries.countServed(track);
+    if (track) retries.countResponse(track, reply.statusCode);
     done();
   });
 }
