@@ -4,4 +4,3 @@ export { RemoteObject, serveObject } from './engine/generator/remote-object.ts';
 export { CpuMeter, procNumber } from './engine/machine/process-cpu.ts';
 export { median } from './engine/statistics/median.ts';
 export { sum } from './engine/statistics/sum.ts';
-export { RawClient } from './levels/broker/raw-client.ts';

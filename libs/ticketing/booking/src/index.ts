@@ -154,6 +154,6 @@ export {
 export { orderNumberOf, signTicketCode, verifyTicketCode } from './tokens/ticket-code.ts';
 export { signSession, verifySession } from './tokens/session.ts';
 export { acceptedSecrets, fingerprintOf, MIN_TOKEN_SECRET_LENGTH, type TokenSecrets } from './tokens/signature.ts';
-export { signStatusToken, MAX_TOKEN_LENGTH, readStatusToken, verifyStatusToken } from './tokens/status-token.ts';
+export { signStatusToken, MAX_TOKEN_LENGTH, verifyStatusToken } from './tokens/status-token.ts';
 export { BookingProblem, problems, type ProblemCode, type ProblemDefinition } from './problems.ts';
 export { type Acceptance, decodeAcceptance, encodeAcceptance } from './orders/acceptance.ts';
