@@ -62,10 +62,10 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
     ...search,
     ...thresholds.flatMap((one) => (one.held || steps.length > 0 ? [] : `Missed limit: ${thresholdText(one)}.`)),
     ...(main ? [`${plural(main.buyers, rehearsal ? 'fan' : 'buyer')} failed because ${main.explanation}.`] : []),
+    ...(spike ? waitSentences(facts, spike) : []),
     ...faultRemarks(attempt),
     ...otherPauses(attempt),
     ...(rehearsal ? rehearsalSentences(facts, rehearsal) : []),
-    ...(spike ? waitSentences(facts, spike) : []),
     ...uncheckedIn([attempt]),
     ...disturbances,
   ];

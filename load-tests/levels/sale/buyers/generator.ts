@@ -237,18 +237,23 @@ export class Generator {
       this.#acceptedAt - beganAt - (settings.profile === 'page' ? 2 * settings.think : 0),
     );
     const times = { seconds, sellingMs, beganAt, endedAt: now(), firstSecond, lastSecond: this.#reportedSeconds };
-    tally.count('soldOutBuyers', options.seatOrders.soldOutBuyers);
+    return { ...times, ...(await this.#countsOf(options, buyers, fans)), fans, connectionLimit: this.#connectionLimit };
+  }
+
+  async #countsOf(
+    { tally, seatOrders, isSpike: hasRetries }: BuyersOptions,
+    buyers: Buyers,
+    fans: FansResult | undefined,
+  ): Promise<TallyResult & Pick<LoadResult, 'spike'>> {
+    tally.count('soldOutBuyers', seatOrders.soldOutBuyers);
     const { figures, ...counted } = tally.result();
     // Buyers who shop also find no seat while the last ones are in baskets, which may then be given back.
     const mayAsk = figures['soldOutBuyers'] !== 0 && this.#stoppedAt === null;
     const hasFreeSeat = Boolean(fans?.rehearsal.seats.free) || (mayAsk && (await buyers.hasFreeSeat?.()));
     return {
-      ...times,
       ...counted,
       figures: hasFreeSeat ? { ...figures, soldOutBuyers: 0 } : figures,
-      fans,
-      ...(options.isSpike && { spike: { ...options.seatOrders.result(), toRefusal: tally.toRefusal.summary() } }),
-      connectionLimit: this.#connectionLimit,
+      ...(hasRetries && { spike: { ...seatOrders.result(), toRefusal: tally.toRefusal.summary() } }),
     };
   }
 
