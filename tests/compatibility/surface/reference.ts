@@ -41,6 +41,7 @@ const OF_TOOLS: Readonly<Record<string, string>> = {
   SEATLOG_COMMAND: 'How reports and the control room spell the command. Default: `npx seatlog`.',
   CONSOLE_URL: 'The address at which browsers reach the console of `seatlog up`, if its port is forwarded.',
   TOKEN_SECRET_FILE: 'Set in Compose, to tell `backup` and `restore` that the shop has a generated secret.',
+  EVENTS_FOLDER: 'The folder of the start, for `doctor` and `events apply`. Compose and Kubernetes set it.',
   BACKUP_FOLDER: 'Folder of the daily backups, whose age and disk `doctor` checks. Compose and Kubernetes set it.',
   SHOP_PROXY: 'Set in Compose to the host of the proxy, which `doctor` visits before it tries `SHOP_URL`.',
   STAGE_URL: 'The supervisor of Compose, whose ghost buyers pause during an audit.',
