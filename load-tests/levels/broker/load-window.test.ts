@@ -56,8 +56,9 @@ describe('a load window', () => {
     expect(counts.dropped).toBe(1000 - counts.acked);
   });
 
-  it('holds with a long latency in a short window, but not if that latency keeps growing', async () => {
+  it('holds with a long latency or a stall in a short window, but not if the latency keeps growing', async () => {
     expect(await run({ seconds: 1 }, (atMs) => 200 - (atMs % 100))).toMatchObject({ held: true });
+    expect(await run({ seconds: 1 }, (atMs) => (atMs < 900 ? 2 : 1200 - atMs))).toMatchObject({ held: true });
     expect(await run({ seconds: 1 }, (atMs) => 200 + atMs / 10)).toMatchObject({ held: false });
   });
 

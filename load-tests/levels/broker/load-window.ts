@@ -7,7 +7,8 @@ import { LatencyHistogram } from '../../engine/generator/latency-histogram.ts';
 import type { Counts, SeriesPoint } from '../../engine/run-folder/attempt.ts';
 
 const MIN_ACHIEVED_SHARE = 0.97;
-const EARLY_SHARE = 0.25;
+/** The operations that are due in this first part of a window are early, and those in this last part are late. */
+const EDGE_SHARE = 0.25;
 /** Limits the time for which the event loop is blocked. */
 const MAX_STARTS_PER_TURN = 20_000;
 const MAX_TIMER_MS = 100;
@@ -61,8 +62,8 @@ export class LoadWindow implements Completions {
   #durationMs: number;
   #inFlight = 0;
   #maxGapMs = 0;
-  /** The longest latency of the operations that were due in the early part of the window. */
-  #earlyLatencyMs = 0;
+  #longestEarlyMs = 0;
+  #shortestLateMs = Infinity;
   #isOver = false;
   #reported = { second: 0, offered: 0, acked: 0 };
   /** The time of the completions since the last turn. The records of a batch share one reading of the clock. */
@@ -93,8 +94,9 @@ export class LoadWindow implements Completions {
     this.#maxGapMs = Math.max(this.#maxGapMs, now - (this.#lastAckAt[partition] ?? now));
     this.#lastAckAt[partition] = now;
     if (this.#options.rate === 'max') return;
-    if (scheduledAt - this.#startedAt < this.#durationMs * EARLY_SHARE)
-      this.#earlyLatencyMs = Math.max(this.#earlyLatencyMs, now - scheduledAt);
+    const progress = (scheduledAt - this.#startedAt) / this.#durationMs;
+    if (progress < EDGE_SHARE) this.#longestEarlyMs = Math.max(this.#longestEarlyMs, now - scheduledAt);
+    if (progress >= 1 - EDGE_SHARE) this.#shortestLateMs = Math.min(this.#shortestLateMs, now - scheduledAt);
     this.latency.record(now - scheduledAt);
     this.#latencyOfSecond.record(now - scheduledAt);
   }
@@ -184,10 +186,12 @@ export class LoadWindow implements Completions {
     const { rate } = this.#options;
     const counts = this.#counts;
     const seconds = elapsedMs / 1000;
-    // A growing backlog lowers the achieved rate, because the time includes the wait for the last operation. A wait that
-    // the early operations had too is latency, and does not count.
-    const busyMs = Math.max(Math.min(elapsedMs, this.#durationMs), elapsedMs - this.#earlyLatencyMs);
-    const held = rate === 'max' || counts.acked >= (busyMs / 1000) * rate * MIN_ACHIEVED_SHARE;
+    // The achieved rate includes the wait for the last operation, which in a short window may be only a long latency or
+    // a stall. It is a backlog if all late operations have waited longer than the early ones.
+    const growthMs = (this.#shortestLateMs - this.#longestEarlyMs) / (1 - 2 * EDGE_SHARE);
+    const isSteady =
+      counts.acked >= counts.offered * MIN_ACHIEVED_SHARE && growthMs <= this.#durationMs * (1 - MIN_ACHIEVED_SHARE);
+    const held = rate === 'max' || counts.acked / seconds >= rate * MIN_ACHIEVED_SHARE || isSteady;
     this.#ended.resolve({
       seconds,
       counts: { ...counts, dropped: counts.offered - counts.started },
