@@ -47,6 +47,8 @@ export interface SeriesPoint {
   readonly verdict?: LiveVerdict | undefined;
   /** Only in a rehearsal: all fans so far, at the end of this second. */
   readonly fans?: FanCounts | undefined;
+  /** Only in a rehearsal: the fans who got their place or their seat map. */
+  readonly firstScreens?: number | undefined;
   /** Only in the rehearsal of a temporary shop: the CPU time of all its processes. */
   readonly cpuMs?: number;
   /** Only while the event has a queue. */

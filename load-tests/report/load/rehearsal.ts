@@ -140,7 +140,7 @@ function cpuFacts({ cpuMsPerOrder, cpuMsPerWaitingFan, cpuMsPerBuyingFan }: Test
       'CPU per buying fan',
       cpuMsPerBuyingFan,
       'for an order from the page to the ticket',
-      plural(MIN_ORDERS, 'order'),
+      `${plural(MIN_ORDERS, 'order')}, and half of the fans to buy`,
     ),
   ];
 }

@@ -37,7 +37,7 @@ export interface Buyers {
   /** Whether the shop's seat list has a free seat at the end. Only buyers who read that list have it. */
   hasFreeSeat?(): Promise<boolean>;
   /** Only fans have the others. This returns what has happened since its previous call. */
-  endSecond?(): { readonly fans: SeriesPoint['fans']; readonly activity: FanActivity };
+  endSecond?(): Pick<SeriesPoint, 'fans' | 'firstScreens'> & { readonly activity: FanActivity };
   dismiss?(): void;
   result?(isStopped: boolean): Promise<FansResult>;
 }

@@ -62,6 +62,7 @@ export class Fans implements Buyers {
   readonly #untaken: Set<string>;
   #allTakenMs: number | undefined;
   #activity = { ...NO_ACTIVITY };
+  #reportedFirstScreens = 0;
   /** Ends the pause of each fan who waits. */
   readonly #sleepers = new Set<(goesOn: boolean) => void>();
   #isDismissed = false;
@@ -147,10 +148,12 @@ export class Fans implements Buyers {
     for (const wake of this.#sleepers) wake(false);
   }
 
-  endSecond(): { fans: Record<FanState, number>; activity: FanActivity } {
+  endSecond(): { fans: Record<FanState, number>; firstScreens: number; activity: FanActivity } {
     const activity = this.#activity;
     this.#activity = { ...NO_ACTIVITY };
-    return { fans: { ...this.#counts }, activity };
+    const firstScreens = (this.#times.get('firstScreen')?.length ?? 0) - this.#reportedFirstScreens;
+    this.#reportedFirstScreens += firstScreens;
+    return { fans: { ...this.#counts }, firstScreens, activity };
   }
 
   async result(isStopped: boolean): Promise<FansResult> {

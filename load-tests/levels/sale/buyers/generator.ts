@@ -328,9 +328,13 @@ export class Generator {
       if (remainingMs > 0) await new Promise<void>((resolve) => timers.schedule(remainingMs, resolve));
       this.#reportOrders();
       this.#reportedSeconds += 1;
-      const { fans, activity } = buyers.endSecond?.() ?? {};
+      const { activity, ...ofFans } = buyers.endSecond?.() ?? {};
       const retries = options.isSpike ? options.seatOrders.endSecond() : undefined;
-      emit({ type: 'second', point: { ...this.#tally.endSecond(this.#reportedSeconds), fans, retries }, activity });
+      emit({
+        type: 'second',
+        point: { ...this.#tally.endSecond(this.#reportedSeconds), ...ofFans, retries },
+        activity,
+      });
     }
   }
 

@@ -19,7 +19,7 @@ export interface GaveUp {
 
 export type TallySecond = Pick<
   SeriesPoint,
-  'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans' | 'retries'
+  'second' | 'offered' | 'acked' | 'p50Ms' | 'p99Ms' | 'failures' | 'fans' | 'firstScreens' | 'retries'
 >;
 
 type Numbers = Readonly<Record<string, number>>;
