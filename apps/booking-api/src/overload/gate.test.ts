@@ -16,16 +16,16 @@ describe('admission gate', () => {
     expect(gate.inFlight).toBe(2);
   });
 
-  it('rejects requests while the worker is too far behind, with a retry delay', () => {
+  it('rejects requests while the worker is too far behind, and leaves the delay to the schedule', () => {
     let drainMs: number | null = null;
     const gate = new Gate({ limit: 9, estimatedDrainMs: () => drainMs, maxDrainMs: 10_000 });
     expect(gate.tryEnter()).toBeNull();
     drainMs = 10_000;
     expect(gate.tryEnter()).toBeNull();
     drainMs = 14_500;
-    expect(gate.tryEnter()).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 5 });
+    expect(gate.tryEnter()).toMatchObject({ code: 'OVERLOADED', retryAfterSeconds: 1 });
     drainMs = 9_999_999;
-    expect(gate.tryEnter()?.retryAfterSeconds).toBe(30);
+    expect(gate.tryEnter()?.retryAfterSeconds).toBe(1);
   });
 });
 
@@ -158,7 +158,7 @@ describe('admission over HTTP', () => {
 
   it('F70: rejects reservations while the worker is too far behind', async () => {
     await using fixture = await apiFixture({ estimatedDrainMs: () => 60_000 });
-    expect(await reserve(fixture.app)).toMatchObject({ status: 503, headers: { 'retry-after': '30' } });
+    expect(await reserve(fixture.app)).toMatchObject({ status: 503, headers: { 'retry-after': '1' } });
   });
 
   it('F75: spreads the retries of orders that a route or the line refuses, apart from those of browsers', async () => {

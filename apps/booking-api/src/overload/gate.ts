@@ -1,6 +1,5 @@
 /** Limits how many requests are in flight, and closes while the shop cannot take further orders. Pure. */
 import { BookingProblem } from '@seatlog/booking';
-import { MAX_RETRY_AFTER_SECONDS } from './retry-schedule.ts';
 
 export interface GateOptions {
   readonly limit: number;
@@ -51,12 +50,11 @@ export class Gate {
     if (closed !== null) return closed;
     const drainMs = estimatedDrainMs?.() ?? 0;
     if (drainMs <= maxDrainMs) return null;
-    const retryAfterSeconds = Math.min(Math.ceil((drainMs - maxDrainMs) / 1000), MAX_RETRY_AFTER_SECONDS);
-    if (this.#backlogRejection?.retryAfterSeconds !== retryAfterSeconds) {
-      const detail = `Too many reservations are waiting to be processed. The workers are more than ${Math.round(maxDrainMs / 1000)} s behind, so a new order could lose its seats before it is confirmed`;
-      this.#backlogRejection = new BookingProblem('OVERLOADED', detail, { retryAfterSeconds });
-    }
-    return this.#backlogRejection;
+    // The estimate is no time to retry, because workers that share their cores with the API speed up when orders stop.
+    return (this.#backlogRejection ??= new BookingProblem(
+      'OVERLOADED',
+      `Too many reservations are waiting to be processed. The workers are more than ${Math.round(maxDrainMs / 1000)} s behind, so a new order could lose its seats before it is confirmed`,
+    ));
   }
 
   /** Takes a slot and returns null, or returns why the request is rejected. */
