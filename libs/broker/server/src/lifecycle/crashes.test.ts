@@ -80,6 +80,19 @@ describe.each(['refuses', 'is silent'])('F20: a crashed broker whose address %s'
   });
 });
 
+it.each([0, 125, 250, 375])(
+  'F20: a new leader commits at once, although its other partitions are quiet: %i',
+  async (ms) => {
+    await using cluster = await settledCluster();
+    expect(await cluster.createTopic(1, 'quiet', [[2, 3, 1]])).toBe(ErrorCode.NONE);
+    await cluster.advance(1000 + ms);
+    cluster.kill(1);
+    expect(await cluster.nextLeader(1)).toBe(2);
+    const write = async (): Promise<void> => expect(await cluster.isConfirmed(2, 'after')).toBe(true);
+    expect(await timeOf(cluster, write)).toBeLessThan(100);
+  },
+);
+
 describe('F20: a new process of a broker', () => {
   it('registers at once, even if it listens before the controller has checked its address', async () => {
     await using cluster = await settledCluster();

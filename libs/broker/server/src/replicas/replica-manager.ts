@@ -41,6 +41,8 @@ import { describeFetchers, createPartitionContext, type ReplicationOptions } fro
 
 const NO_BATCH = { topic: '', partition: -1, batch: new Uint8Array(0) };
 const FROM_CLIENT: AppendOptions = { origin: 'client' };
+/** The followers learn of a new leader at slightly different times, and those that are too early retry after a backoff. */
+const WAKE_AFTER_TAKEOVER_MS = [20, 80, 200];
 
 export interface ClusterServices {
   /** Used to look up partitions that have no replica on this broker. */
@@ -65,6 +67,7 @@ export class ReplicaManager implements ReplicaService {
   #metadata: MetadataService | null = null;
   #cancelLagCheck: Cancel | null = null;
   #nextLagCheckMs = 0;
+  #cancelWakes: readonly Cancel[] = [];
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
@@ -245,7 +248,7 @@ export class ReplicaManager implements ReplicaService {
     this.#byLog.get(log)?.logStartRaised();
   }
 
-  /** Completes all delayed fetches with the available data, because the broker is shutting down. */
+  /** Completes all delayed fetches with the available data. */
   completeDelayedFetches(): void {
     for (const partition of this.partitions()) partition.delayedFetches.wake('all');
   }
@@ -254,6 +257,7 @@ export class ReplicaManager implements ReplicaService {
   stop(): void {
     this.#cancelLagCheck?.();
     this.#cancelLagCheck = null;
+    for (const cancel of this.#cancelWakes) cancel();
     this.disk.stop();
     for (const partition of this.partitions()) partition.stop();
     this.#partitionContext.fetchers.stop();
@@ -262,7 +266,19 @@ export class ReplicaManager implements ReplicaService {
   }
 
   #notifyListeners(change: LeadershipChange): void {
+    if (change.type === 'elected' && change.leaderEpoch > 0) this.#wakeFollowers();
     for (const listener of this.#listeners) listener(change);
+  }
+
+  /**
+   * A follower adds a partition only to its next fetch, and nothing is committed before that. Its current fetch would
+   * wait here for `replica.fetch.wait.max.ms` if the other partitions are quiet.
+   */
+  #wakeFollowers(): void {
+    for (const cancel of this.#cancelWakes) cancel();
+    this.#cancelWakes = WAKE_AFTER_TAKEOVER_MS.map((delayMs) =>
+      this.#options.timers.schedule(delayMs, () => this.completeDelayedFetches()),
+    );
   }
 
   #byId(topicId: string, index: number): Partition | undefined {
