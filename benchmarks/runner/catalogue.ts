@@ -32,7 +32,10 @@ export const BENCHMARKS = {
   kafka: {
     measures: 'the broker beside Apache Kafka, also with compression and transactions',
     options: {
-      rows: value('acks-all,synced,single,single-synced,acks-1,lz4,transactions,fixed-rate,consume', parseList),
+      rows: value(
+        'acks-all,synced,single,single-synced,acks-1,lz4,transactions,fixed-rate,consume,failover',
+        parseList,
+      ),
       rounds: integer(5),
       'max-warm-up': integer(200, { min: 0 }),
       against: optional('FOLDER', String),
