@@ -37,10 +37,12 @@ questions:
     # Shortens the wait for the orders that acks=1 has lost.
     settle: 10s
 
-  # Later buyers ask for sold seats, which only the database still knows.
+  # Later buyers ask for sold seats, which only the database still knows. The worker dies in the middle of an order.
   seats:
     question: Is each seat sold once if Redis and the worker forget everything?
     fault: [flush-redis@2s, kill:worker@2s]
+    rate: 10
+    work-per-seat: 200ms
 
   # The pause leaves the worker some orders, which it reads when the database is gone.
   database:

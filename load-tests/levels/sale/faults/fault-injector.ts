@@ -138,6 +138,17 @@ export class FaultInjector implements Disposable {
     return { name: this.#settings.fault, ...facts, killed: [...killed, ...effects.killed] };
   }
 
+  /** Stops these processes for as long as `work` takes. That is no fault of the sale, so the timeline does not show it. */
+  async whileStopped<Result>(names: readonly string[], work: () => Promise<Result>): Promise<Result> {
+    const processes = names.map((name) => this.#processNamed(name));
+    await Promise.all(processes.map((process) => process.stop()));
+    try {
+      return await work();
+    } finally {
+      for (const process of processes) process.start();
+    }
+  }
+
   /** `beganAt` is the time of the first buyer. */
   spansSince(beganAt: number): FaultSpan[] {
     const since = (at: number): number => Math.round(Math.max(0, at - beganAt));

@@ -68,6 +68,21 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     return until('the group reads', hasRead, { intervalMs: 100, timeoutMs: Infinity, signal });
   }
 
+  /**
+   * Moves the offsets of the group back by up to `count` records of the sale in each partition, as if its last commits were
+   * lost. Rejects while the group has members.
+   */
+  async rewind(count: number): Promise<void> {
+    const { topic = '', group = '' } = this.#names;
+    const committed = await this.#committed();
+    if (committed === null) throw new Error(`The offsets of ${group} cannot be read`);
+    const offsets = committed.flatMap((offset, partition) => {
+      const first = this.#firstOffsets?.[partition] ?? 0;
+      return offset > first ? { topic, partition, offset: Math.max(first, offset - count) } : [];
+    });
+    if (offsets.length > 0) await this.client?.admin().commitOffsets(group, offsets, LIMIT);
+  }
+
   /** Counts the records since `start`. */
   async partitions(): Promise<Partition[]> {
     const first = this.#firstOffsets;

@@ -10,7 +10,7 @@ import { STATUS_TIMEOUT_MS } from '../buyers/driver-calls.ts';
 import type { LoadResult } from '../buyers/generator.ts';
 import type { Claim } from '../buyers/seat-claims.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
-import { saleFaults, victimOf } from '../faults/sale-faults.ts';
+import { type SaleFault, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
 import { UNSEEN_LOG } from '../observers/log-audit.ts';
 import { decisionsOf, type ReadStatus, type SeenOrder } from '../observers/order-status.ts';
@@ -20,17 +20,20 @@ import type { Decisions } from '../outcomes/confirmations.ts';
 import { createVenues, seatsFor } from '../shop/sale-stack.ts';
 import type { ServiceStack } from '../shop/service-stack.ts';
 import { StartSteps } from '../shop/start-steps.ts';
-import { type Answers, askAgain } from '../verdict/ask-again.ts';
+import { type Answers, askAgain, type NewOrders } from '../verdict/ask-again.ts';
 import { readOrders } from '../verdict/outside-check.ts';
+import { raceOrders } from '../verdict/race-orders.ts';
 import { expectedLoss } from '../verdict/sale-verdict.ts';
 import { serviceVerdict } from '../verdict/service-verdict.ts';
-import { RECOVERY_MS, waitForRest, type Work } from '../verdict/wait-for-rest.ts';
+import { RECOVERY_MS, type Rest, waitForRest, type Work } from '../verdict/wait-for-rest.ts';
 import { checkService, watchDriver } from './check-service.ts';
 import { type Aftermath, SaleTrial, type TrialOptions } from './sale-trial.ts';
 
 /** With stores that outlive a test, its seats begin at a random number, so that earlier tests have not sold them. */
 const MAX_FIRST_SEAT = 500_000;
 const POLL_MS = 100;
+/** After a worker was killed, the workers read up to this many records of each partition again. */
+const RECORDS_READ_AGAIN = 20;
 
 export class ServiceTrial extends SaleTrial {
   protected readonly observer: ServiceObserver;
@@ -47,6 +50,8 @@ export class ServiceTrial extends SaleTrial {
 
   /** Of the sale, without the requests that follow its check. */
   #partitions: Partition[] | undefined;
+  #hall: readonly string[] = [];
+  readonly #buyerPrefix = `load-${systemRandom.uint32().toString(36)}`;
 
   /** Takes the stack over, and disposes of it. */
   constructor(options: TrialOptions, stack: ServiceStack | null, steps = new StartSteps(options.context)) {
@@ -105,16 +110,22 @@ export class ServiceTrial extends SaleTrial {
     const audit = this.observer.audit(watcher.orders, Boolean(this.#stack?.cluster));
     const readLog = () => audit && until('the log can be read', () => audit.look(), { timeoutMs: RECOVERY_MS, signal });
     const look = async (): Promise<Work> => ({ undecided: watcher.backlog, ...((await readLog()) ?? UNSEEN_LOG) });
-    const rest = await waitForRest(look, { settleMs: plan.settleMs, hadFault, signal });
+    const untilRest = () => waitForRest(look, { settleMs: plan.settleMs, hadFault, signal });
+    const rest = await untilRest();
+    const observedUntil = steadyNow();
+    // Further work would only delay the verdict on a service that is stuck.
+    const isStuck = Boolean(rest.unread) || (rest.undecided > 0 && expectedLoss(settings) === 'none');
+    const hasReadAgain = isStuck ? null : await this.#readAgain(rest, untilRest, signal);
     watcher[Symbol.dispose]();
     const silenceMs = hadFault ? RECOVERY_MS : STATUS_TIMEOUT_MS;
     const orders = await readOrders(watcher.orders, this.#readStatus, { waitMs: 0, silenceMs, signal });
-    const [decisions, observedUntil] = [await this.#decisionsOf(orders), steadyNow()];
+    const decisions = await this.#decisionsOf(orders);
     this.#partitions = await this.observer.partitions();
     const checked = serviceVerdict({
-      ...{ topic: plan.topic, group: plan.group, orders, rest, failures },
+      ...{ topic: plan.topic, group: plan.group, orders, rest, failures, hasReadAgain },
       unanswered: counts.undecided,
       afterFaults: hadFault ? await this.#askAgain(orders, signal) : null,
+      races: isStuck ? { orders: [], failures: [] } : await this.#race(orders, signal),
       knowsAllBuyers: this.#stack !== null,
       expectedLoss: expectedLoss(settings) === 'none' ? 'none' : 'possible',
     });
@@ -124,8 +135,33 @@ export class ServiceTrial extends SaleTrial {
   async #askAgain(sold: readonly SeenOrder[], signal: AbortSignal): Promise<Answers> {
     // A service may keep its idempotency keys in Redis.
     const keepsKeys = !saleFaults(this.settings).some((fault) => victimOf(fault) === 'redis' && fault.type !== 'pause');
-    const place = (claim: Claim) => this.generator.call('order', claim, RECOVERY_MS);
-    const answers = await askAgain(sold, place, keepsKeys);
+    return this.#withStatus(await askAgain(sold, this.#place, keepsKeys), signal);
+  }
+
+  /** A kill seldom falls between a worker's write and its commit, so the test takes the last commits back. */
+  async #readAgain(rest: Rest, untilRest: () => Promise<Rest>, signal: AbortSignal): Promise<boolean | null> {
+    const workers = this.#stack?.running('worker').map(({ name }) => name) ?? [];
+    const isKilled = (fault: SaleFault): boolean => fault.type === 'kill' && workers.includes(fault.process);
+    if (!saleFaults(this.settings).some(isKilled)) return null;
+    if (rest.unread === null) return false;
+    const rewind = () => this.observer.rewind(RECORDS_READ_AGAIN).then(() => true);
+    const untilRewound = () => until('the workers have left their group', rewind, { timeoutMs: RECOVERY_MS, signal });
+    const isRewound = await this.faults?.whileStopped(workers, untilRewound).catch(() => false);
+    return isRewound === true && (await untilRest()).unread === 0;
+  }
+
+  /** The seats of a target may belong to other buyers. */
+  async #race(orders: readonly SeenOrder[], signal: AbortSignal): Promise<NewOrders | null> {
+    const unanswered = await this.generator.call('unanswered');
+    const asked = new Set([...orders.map(({ seatIds }) => Number(seatIds[0])), ...unanswered.map(({ seat }) => seat)]);
+    const freeSeats = this.#hall.map(Number).filter((seat) => !asked.has(seat));
+    if (this.#stack === null || freeSeats.length < 2) return null;
+    return this.#withStatus(await raceOrders(freeSeats, this.#buyerPrefix, this.#place), signal);
+  }
+
+  readonly #place = (claim: Claim) => this.generator.call('order', claim, RECOVERY_MS);
+
+  async #withStatus<Found extends NewOrders>(answers: Found, signal: AbortSignal): Promise<Found> {
     const limits = { waitMs: RECOVERY_MS, silenceMs: RECOVERY_MS, signal };
     return { ...answers, orders: await readOrders(answers.orders, this.#readStatus, limits) };
   }
@@ -181,7 +217,8 @@ export class ServiceTrial extends SaleTrial {
     const seats = settings.seats || (this.#stack || findsLimit ? 0 : 2 * seatsFor(settings, settings.seconds));
     const halls = createVenues('sale', { ...settings, seats }, this.plan);
     const venues = { measurement: numbered(halls.measurement), 'warm-up': numbered(halls['warm-up']) };
-    const buyerPrefix = `load-${systemRandom.uint32().toString(36)}`;
+    const buyerPrefix = this.#buyerPrefix;
+    this.#hall = venues.measurement.seatIds;
     this.resources.use(await watchDriver(this.generator, this.#mistake.reject));
     if (this.#stack) await this.generator.call('setEnvironment', this.#stack.environment);
     const job = { bookingApiUrl: target, driver, venues, sessions: 0, seed, buyerPrefix, reportsOrders: true };

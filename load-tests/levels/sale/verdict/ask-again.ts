@@ -9,10 +9,14 @@ import type { Failed } from '../outcomes/failures.ts';
 
 const MAX_SEATS = 20;
 
-export interface Answers {
-  /** The orders that competitors, and repeated requests, have newly got. */
+/** What the requests of the check itself have got. */
+export interface NewOrders {
   readonly orders: readonly SeenOrder[];
   readonly failures: readonly Failed[];
+}
+
+/** Its orders are those that competitors, and repeated requests, have newly got. */
+export interface Answers extends NewOrders {
   readonly hasRepeated: boolean;
 }
 

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { UNSEEN_LOG } from '../observers/log-audit.ts';
 import type { SeenOrder } from '../observers/order-status.ts';
+import { WRONG_REFUSALS } from '../outcomes/failures.ts';
 import { askAgain } from './ask-again.ts';
+import { raceOrders } from './race-orders.ts';
 import { type ServiceFacts, serviceVerdict } from './service-verdict.ts';
 import type { Rest } from './wait-for-rest.ts';
 
@@ -16,6 +18,7 @@ const records = { count: 2, missing: 0, missingIds: new Set<string>() };
 function verdictOf(facts: Partial<ServiceFacts>, rest: Partial<Rest> = {}) {
   return serviceVerdict({
     ...{ topic: 'orders', group: 'workers', orders: [ann, bob], afterFaults: null },
+    ...{ races: { orders: [], failures: [] }, hasReadAgain: null },
     ...{ failures: {}, unanswered: 0, knowsAllBuyers: true, expectedLoss: 'none' },
     ...facts,
     rest: { undecided: 0, records, unread: 0, otherGroups: [], quietMs: 30_000, ...rest },
@@ -67,4 +70,32 @@ it('L29 finds a service that has forgotten its keys and its sold seats in a faul
     verdict: { oversold: { found: 1, examples: [expect.stringContaining('ann, new-ann-rival')] } },
     violations: [expect.stringContaining('1 order came from repeating a request')],
   });
+});
+
+it('L29 names the races and the second reading that it had to leave out', () => {
+  expect(verdictOf({ races: null, hasReadAgain: false }).unchecked?.join('\n')).toMatch(/simultaneous.*\n.*read twice/);
+});
+
+async function verdictOfRaces(place: Parameters<typeof raceOrders>[2]) {
+  const { orders, failures } = await raceOrders([7, 8], 'load', place);
+  const confirmed = orders.map((one) => ({ ...one, status: 'CONFIRMED', soldSeatIds: one.seatIds }));
+  const { verdict, violations } = verdictOf({ races: { orders: confirmed, failures } });
+  return [verdict.oversold?.found, violations];
+}
+
+it('L29 finds a service that checks a seat or a key, and writes it later', async () => {
+  let count = 0;
+  expect(await verdictOfRaces(async () => `order-${++count}`)).toEqual([
+    1,
+    [expect.stringContaining('from repeating')],
+  ]);
+});
+
+it('L29 lets a service refuse the rivals and the second click, but not all of them', async () => {
+  const refusal = { type: 'failed', cause: WRONG_REFUSALS.free, problem: '', hasResponse: true } as const;
+  const locked = new Set<number>();
+  const lockOnce = async ({ seat, key }: { seat: number; key: string }) =>
+    locked.has(seat) ? refusal : (locked.add(seat), key);
+  expect(await verdictOfRaces(lockOnce)).toEqual([0, []]);
+  expect(await verdictOfRaces(async () => refusal)).toEqual([0, [expect.stringContaining('5 requests came with')]]);
 });

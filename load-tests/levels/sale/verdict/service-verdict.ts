@@ -3,7 +3,7 @@ import type { LoadPlan } from '../../../engine/plan/load-plan.ts';
 import type { Expectation } from '../../../engine/verdict.ts';
 import type { SeenOrder } from '../observers/order-status.ts';
 import { WRONG_REFUSALS } from '../outcomes/failures.ts';
-import type { Answers } from './ask-again.ts';
+import type { Answers, NewOrders } from './ask-again.ts';
 import { counted, nameOf, outsideVerdict, sentence } from './outside-check.ts';
 import type { Checked } from './sale-verdict.ts';
 import { groupsBehind, type Rest } from './wait-for-rest.ts';
@@ -14,6 +14,10 @@ export interface ServiceFacts extends Pick<LoadPlan, 'topic' | 'group'> {
   readonly rest: Rest;
   /** Null without a fault. */
   readonly afterFaults: Answers | null;
+  /** Null if the test could not send simultaneous requests. */
+  readonly races: NewOrders | null;
+  /** Whether the workers have read their last records again. Null if no worker was killed. */
+  readonly hasReadAgain: boolean | null;
   /** The failed requests by reason. */
   readonly failures: Readonly<Record<string, number>>;
   /** How many buyers have given up after an error. */
@@ -24,7 +28,7 @@ export interface ServiceFacts extends Pick<LoadPlan, 'topic' | 'group'> {
 }
 
 export function serviceVerdict(facts: ServiceFacts): Checked {
-  const { orders, rest, topic, expectedLoss, afterFaults } = facts;
+  const { orders, rest, topic, expectedLoss, afterFaults, races } = facts;
   const missingIds = rest.records?.missingIds;
   const quiet = `nothing had moved for ${rest.quietMs / 1000} s`;
   const lossOf = (order: SeenOrder): string | false => {
@@ -34,12 +38,16 @@ export function serviceVerdict(facts: ServiceFacts): Checked {
   };
   const read =
     rest.unread === 0 && missingIds ? `, although ${topic} had the records and the group had committed them` : '';
-  const checked = outsideVerdict(orders, [...ofIds(facts), ...ofRefusals(facts), ...ofAnswers(facts)], {
+  const ofOwnRequests = [
+    ...ofAnswers(afterFaults, 'after the faults'),
+    ...ofAnswers(races, 'with simultaneous requests'),
+  ];
+  const checked = outsideVerdict(orders, [...ofIds(facts), ...ofRefusals(facts), ...ofOwnRequests], {
     lossOf,
     expectedLoss,
     seesLog: Boolean(missingIds),
     stillOpen: (open) => sentence(open, `had no decision when ${quiet}${read}`).join(''),
-    rivals: afterFaults?.orders.filter(({ isOfRepeat }) => !isOfRepeat) ?? [],
+    rivals: ownOrders(facts).filter(({ isOfRepeat }) => !isOfRepeat),
   });
   return {
     ...checked,
@@ -48,8 +56,13 @@ export function serviceVerdict(facts: ServiceFacts): Checked {
   };
 }
 
-function ofIds({ orders, afterFaults }: ServiceFacts): string[] {
-  const all = [...orders, ...(afterFaults?.orders ?? [])];
+/** The orders that the check itself has placed. */
+function ownOrders({ afterFaults, races }: ServiceFacts): SeenOrder[] {
+  return [afterFaults, races].flatMap((answers) => answers?.orders ?? []);
+}
+
+function ofIds(facts: ServiceFacts): string[] {
+  const all = [...facts.orders, ...ownOrders(facts)];
   const firstBuyers = new Map<string, string>();
   const ofOthers = all.filter(({ orderId, userId }) => firstBuyers.getOrInsert(orderId, userId) !== userId);
   const ofRepeats = all.filter(({ isOfRepeat }) => isOfRepeat);
@@ -66,14 +79,14 @@ function ofRefusals({ failures, knowsAllBuyers }: ServiceFacts): string[] {
   );
 }
 
-function ofAnswers({ afterFaults }: ServiceFacts): string[] {
-  const { orders = [], failures = [] } = afterFaults ?? {};
+function ofAnswers(answers: NewOrders | null, when: string): string[] {
+  const { orders = [], failures = [] } = answers ?? {};
   const undecided = orders.filter(({ status, isOfRepeat }) => !isOfRepeat && !/CONFIRMED|REJECTED/.test(status));
   return [
     ...[...Map.groupBy(failures, ({ cause }) => cause.explanation)].map(
-      ([explanation, { length }]) => `After the faults, ${counted(length, 'request')} failed because ${explanation}.`,
+      ([explanation, { length }]) => `${counted(length, 'request')} came ${when}, and failed because ${explanation}.`,
     ),
-    ...sentence(undecided, 'came after the faults, and got no decision'),
+    ...sentence(undecided, `came ${when}, and got no decision`),
   ];
 }
 
@@ -91,7 +104,7 @@ function ofLog({ rest, orders, topic, group, afterFaults }: ServiceFacts, lost: 
   ];
 }
 
-function uncheckedOf({ rest, topic, unanswered, afterFaults }: ServiceFacts): string[] {
+function uncheckedOf({ rest, topic, unanswered, afterFaults, races, hasReadAgain }: ServiceFacts): string[] {
   const { records, unread, otherGroups } = rest;
   const behind = groupsBehind(rest, afterFaults !== null);
   const idle = (otherGroups ?? []).filter((one) => one.unread !== 0 && !behind.includes(one));
@@ -103,7 +116,11 @@ function uncheckedOf({ rest, topic, unanswered, afterFaults }: ServiceFacts): st
     unread === null && `whether the workers have read each record. That needs "topic" and "group"${needs}`,
     ...idle.map(({ id }) => `the work of the group ${id}, which has not committed all of its records`),
     afterFaults?.hasRepeated === false && 'whether a key still gets its first order after Redis has lost its data',
+    races === null &&
+      'simultaneous requests for one seat, or with one key. That needs "service", and seats that stay free',
+    hasReadAgain === false &&
+      'whether a record that is read twice does harm. That needs "topic", and workers in "group" that commit it again',
     unanswered > 0 && `whether an order was stored for ${counted(unanswered, 'buyer')} who got an error and no id`,
-    `what the database holds, ${otherGroups === null ? 'other consumers' : 'consumers without a group'}, and a key that is reused for another order. The test sees an order only through status()`,
+    `what the database holds, ${otherGroups === null ? 'other consumers' : 'consumers without a group'}, a crash at any other moment, and a key that is reused for another order. The test sees an order only through status()`,
   ].flatMap((what) => (what ? `Not checked: ${what}.` : []));
 }
