@@ -6,7 +6,12 @@ import type { JournalEntry } from '@seatlog/audit';
 import type { Clock, Timers } from '@seatlog/runtime';
 import { BookingApi, createSession, outcomeOf, type SiteOptions } from '@seatlog/shop-client';
 import { arrivalSchedule, type Curve, curveSchedule, shardOf } from '../../../engine/generator/arrival-schedule.ts';
-import { type Arrival, CONNECTIONS_PER_TURN, OpenArrivals } from '../../../engine/generator/open-arrivals.ts';
+import {
+  type Arrival,
+  CONNECTIONS_PER_TURN,
+  MAX_START_DELAY_MS,
+  OpenArrivals,
+} from '../../../engine/generator/open-arrivals.ts';
 import { crowdConnectionLimit } from '../../../engine/machine/network-limits.ts';
 import type { Shard } from '../../../engine/plan/load-plan.ts';
 import type { Settings } from '../../../engine/plan/settings.ts';
@@ -32,6 +37,9 @@ const SAMPLE_INTERVAL_MS = 200;
 const ORDERS_INTERVAL_MS = 25;
 /** After `stop`, requests in flight get this long for their responses. */
 const STOP_GRACE_MS = 1000;
+
+/** The first retries of a spike come while the generator is still cold. Its delay counts in the time of a buyer. */
+const SPIKE_START_DELAY_MS = 3000;
 
 /** A queue lets few orders through, so the warm-up of a crowd orders without one for this share of its time. */
 const ORDERING_SHARE = 0.7;
@@ -197,8 +205,7 @@ export class Generator {
       timers,
       schedule,
       maxInFlight: sharesConnections || buyers instanceof Fans ? schedule.count : this.#connectionLimit,
-      ...(buyers instanceof Fans && { maxDelayMs: Infinity }),
-      ...(this.driver && !options.isSpike && { maxDelayMs: 1000 * settings.patience }),
+      maxDelayMs: this.#maxStartDelayMs(options),
       ...(settings.crowd === 'on' && { maxPerTurn: CONNECTIONS_PER_TURN }),
       onDue: (_, delayMs) => tally.due(delayMs),
       onDropped: (arrival) => tally.dropped(buyerOf(arrival)),
@@ -238,6 +245,13 @@ export class Generator {
     );
     const times = { seconds, sellingMs, beganAt, endedAt: now(), firstSecond, lastSecond: this.#reportedSeconds };
     return { ...times, ...(await this.#countsOf(options, buyers, fans)), fans, connectionLimit: this.#connectionLimit };
+  }
+
+  #maxStartDelayMs({ isSpike: hasRetries }: BuyersOptions): number {
+    const { profile, patience } = this.#job.settings;
+    if (profile === 'fans') return Infinity;
+    if (hasRetries) return SPIKE_START_DELAY_MS;
+    return this.driver ? 1000 * patience : MAX_START_DELAY_MS;
   }
 
   async #countsOf(

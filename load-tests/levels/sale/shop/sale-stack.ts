@@ -47,7 +47,7 @@ export const brokerTimeouts = (sessionTimeoutMs: number): Record<string, string>
 });
 
 /** From this rate of a spike, the generator needs more than the half of a core that it gets beside the shop on two cores. */
-const YIELDING_RATE = 2000;
+const YIELDING_RATE = 1000;
 
 /** A shop with a lower priority also gives way to all other programs, so it has one only if the generator needs that. */
 export function yieldsToGenerator(settings: Settings): boolean {
