@@ -27,7 +27,7 @@ export async function checkEventFiles(context: Context): Promise<Finding[]> {
     const findings = await compare(database, here);
     if (missing.length === 0) return findings;
     const problem = `cannot find ${counted(missing.length, 'event file')} of the last start, such as ${missing[0]}`;
-    return [...findings, warning(problem, 'if they are in another folder on this machine, name it in EVENTS_FOLDER')];
+    return [...findings, warning(problem, 'run doctor on the machine that starts the shop')];
   }).catch((error: unknown): Finding[] => [
     { status: 'warning', message: `cannot compare the event files with their events: ${errorMessage(error)}` },
   ]);
