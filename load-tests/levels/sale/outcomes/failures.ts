@@ -49,7 +49,7 @@ export const WRONG_REFUSALS = {
 
 /** `server` replaces the usual name of what the request was sent to. */
 const explanationsFor = (server?: string): Readonly<Record<string, string>> => ({
-  [REJECTED]: 'the shop accepted the order, and rejected it later',
+  [REJECTED]: 'the order was accepted, and rejected later',
   [GENERATOR_LIMIT]: 'the load generator ran out of ports or open files, which is no fault of the shop',
   CONNECTION_REFUSED: `nothing listened at the address of ${server ?? 'the shop'}`,
   TIMEOUT: `${server ?? 'the shop'} did not respond in time`,

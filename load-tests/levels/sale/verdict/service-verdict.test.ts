@@ -37,7 +37,11 @@ it.each<[Partial<ServiceFacts>, Partial<Rest>, string]>([
   [{}, { unread: 2 }, 'The group workers left 2 records uncommitted for 30 s.'],
   [{}, { otherGroups: [{ id: 'mails', hasMembers: false, unread: 2 }] }, 'The group mails left 2 records'],
   [{}, { records: { count: 1, missing: 1, missingIds: null } }, 'orders has 1 record for 2 accepted orders.'],
-  [{ orders: [ann, pending] }, {}, 'no decision when nothing had moved for 30 s, although orders had the records'],
+  [
+    { orders: [ann, pending] },
+    {},
+    'no decision when nothing had moved for 30 s, although the topic orders had the records',
+  ],
   [{ orders: [ann, order('ann', '2', 'CONFIRMED', 'bob')] }, {}, "1 order got the id of another buyer's order"],
   [{ failures: { FREE_SEAT_REFUSED: 1 } }, {}, 'In 1 case, the service refused a seat that no other buyer'],
   [{ failures: { RETRY_REFUSED: 2 } }, {}, 'In 2 cases, the service refused the retry'],

@@ -37,7 +37,9 @@ export function serviceVerdict(facts: ServiceFacts): Checked {
     return isLost && `${nameOf(order)} was still pending when ${quiet}`;
   };
   const read =
-    rest.unread === 0 && missingIds ? `, although ${topic} had the records and the group had committed them` : '';
+    rest.unread === 0 && missingIds
+      ? `, although the topic ${topic} had the records and the group had committed them`
+      : '';
   const ofOwnRequests = [
     ...ofAnswers(afterFaults, 'after the faults'),
     ...ofAnswers(races, 'with simultaneous requests'),
