@@ -15,7 +15,13 @@ import { ConcurrentChangeError, isUniqueViolation } from '../connection/database
 import { databaseNow } from '../connection/expressions.ts';
 import { rowsOf } from '../connection/rows-of.ts';
 import type { BookingTransaction } from '../connection/transaction.ts';
-import { type NewMessage, outboxInsertion, toPaymentMessage, wakeSleepingRelay } from '../outbox/outbox.ts';
+import {
+  insertIntoOutbox,
+  type NewMessage,
+  outboxInsertion,
+  toPaymentMessage,
+  wakeSleepingRelay,
+} from '../outbox/outbox.ts';
 import { OUTBOX_CHANNEL } from '../outbox/outbox-channel.ts';
 import { orderInsertion } from './ledger-rows.ts';
 
@@ -91,7 +97,7 @@ async function insertNewRows(
   { insertedOrders, insertedReservations }: LedgerChanges,
   messages: readonly NewMessage[],
 ): Promise<void> {
-  if (insertedOrders.length + insertedReservations.length + messages.length === 0) return;
+  if (insertedOrders.length + insertedReservations.length === 0) return insertIntoOutbox(transaction, messages);
   try {
     await transaction
       .with('new_reservations', () => reservationInsertion(transaction, insertedReservations))
