@@ -1,11 +1,11 @@
 /** Runs one guided experiment (L25) with the controls that a visitor has, and puts them back afterwards. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { median, sum } from '@seatlog/load-tests/instruments';
+import { sum } from '@seatlog/load-tests/instruments';
 import { STALL_MS } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import { createCpuMeter } from '@seatlog/service/cpu-meter';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
-import { conclusionOf, type ExperimentPlan, hasCaughtUp, SATURATION, type StepPlan } from './experiments.ts';
+import { conclusionOf, type ExperimentPlan, hasCaughtUp, SATURATION, type StepPlan, typicalTime } from './experiments.ts';
 import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
@@ -138,11 +138,12 @@ export class ExperimentRun {
     // A request of this period can fail after it, when those of later buyers fail too.
     const missing = Math.max(0, Math.round((this.#plan.rate * (to - from)) / 1000) - orders.length);
     const failed = Math.min(missing, this.#failedBetween(from, Date.now()));
-    if (orders.length <= failed)
-      throw new Error(`The shop accepted ${orders.length} orders, and ${failed} buyers failed.`);
-    // A buyer who has failed counts as slower than any other.
+    if (orders.length === 0) throw new Error(`The shop accepted no order, and ${failed} buyers failed.`);
     const typical = (time: 'responseMs' | 'ticketMs'): number =>
-      median([...orders.map((order) => order[time]), ...Array<number>(failed).fill(Infinity)]);
+      typicalTime(
+        orders.map((order) => order[time]),
+        failed,
+      );
     this.#setResult(index, typical('responseMs'), {
       endedAt: to,
       failed,
@@ -256,10 +257,11 @@ export class ExperimentRun {
     more: Pick<NonNullable<ExperimentStep['result']>, 'endedAt' | 'failed' | 'ticketMs' | 'accepted' | 'replicas'>,
   ): void {
     const { min = 0, max = 0 } = this.#plan.steps[index]?.expected ?? {};
+    const haveMostFailed = more.ticketMs !== undefined && (more.accepted ?? 0) <= this.#plan.rate / 2;
     const { group, settings, spike } = this.#controls.read();
     // The spike does not know when the log is bypassed, and would blame the brokers for the time of an insert.
     const verdict = this.#plan.steps[index]?.storage === undefined ? spike?.verdict : undefined;
-    const agrees = value >= min && value <= max;
+    const agrees = value >= min && value <= max && !haveMostFailed;
     this.#wasSaturated ||= !agrees && this.#readBusyShare() >= SATURATED_SHARE;
     this.#setStep(index, { result: { value, agrees, ...more, group, settings, verdict } });
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { conclusionOf, EXPERIMENTS, hasCaughtUp } from './experiments.ts';
+import { conclusionOf, EXPERIMENTS, hasCaughtUp, typicalTime } from './experiments.ts';
 import { type DecidedOrder, Tickets } from './tickets.ts';
 
 it.each([
@@ -90,3 +90,11 @@ it.each([
     );
   },
 );
+
+it.each([
+  [0, 20],
+  [2, 90],
+  [40, 90],
+])('L25 with %d failed buyers, the typical time is %d ms', (failed, expected) => {
+  expect(typicalTime([10, 20, 90], failed)).toBe(expected);
+});

@@ -1,6 +1,6 @@
 /** The guided experiments (L25): their questions, their steps, and what theory expects of each step. Pure. */
 import { priceOfAcksAll, STALL_MS } from '@seatlog/load-tests';
-import { sum } from '@seatlog/load-tests/instruments';
+import { median, sum } from '@seatlog/load-tests/instruments';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
 import type { Experiment, ExperimentStep, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
@@ -178,6 +178,11 @@ export function hasCaughtUp(
   const latest = tickets.at(-1);
   if (latest !== undefined && latest.at > since && latest.backlog < rate) return true;
   return group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < rate / 3;
+}
+
+/** Returns the median of the buyers' times. A buyer who has failed counts like the slowest of the others. */
+export function typicalTime(timesMs: readonly number[], failed: number): number {
+  return median([...timesMs, ...Array<number>(failed).fill(Math.max(...timesMs))]);
 }
 
 export const SATURATION = 'The cores of this machine were saturated, which slows every process down.';
