@@ -47,7 +47,7 @@ export interface SyncEvent extends RequestData<typeof apis.syncGroup> {
   readonly token: RequestToken;
 }
 
-export interface HeartbeatEvent extends RequestData<typeof apis.heartbeat> {
+export interface HeartbeatEvent extends Omit<RequestData<typeof apis.heartbeat>, 'livenessPort'> {
   readonly type: 'heartbeat';
   readonly token: RequestToken;
   /** Needed if the group has the consumer protocol. */

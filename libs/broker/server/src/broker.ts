@@ -22,6 +22,7 @@ import { nodeRoles } from './config/node-roles.ts';
 import { AutoTopicCreationManager } from './controller/auto-topic-creation-manager.ts';
 import type { ControllerChannel } from './controller/controller-channel.ts';
 import { GroupCoordinator } from './groups/group-coordinator.ts';
+import { MemberWatches } from './groups/member-watches.ts';
 import { handlerTable } from './handlers/index.ts';
 import { brokerMetricsText } from './http/broker-metrics-text.ts';
 import { BrokerEvents } from './http/broker-events.ts';
@@ -177,7 +178,8 @@ class Broker implements RunningBroker {
       advertisedListeners: () => this.#listeners,
     };
     const groups = new GroupCoordinator(baseServices);
-    this.services = { ...baseServices, groups, transactions: new TransactionCoordinator({ ...baseServices, groups }) };
+    const transactions = new TransactionCoordinator({ ...baseServices, groups });
+    this.services = { ...baseServices, groups, memberWatches: new MemberWatches({ ...ports, groups }), transactions };
     const limits = serverLimits(config.values, () => openFiles.maxConnections(directory.logCount));
     this.#classic =
       config.values['seatlog.classic.listener'] === '' ? null : new ClassicListener(this.services, ports, limits);
@@ -264,6 +266,7 @@ class Broker implements RunningBroker {
     this.#server.stopAccepting();
     const drained = new Promise<void>((resolve) => this.#server.drain(DRAIN_TIMEOUT_MS, resolve));
     this.services.groups.stop();
+    this.services.memberWatches.stop();
     this.services.transactions.stop();
     this.#replicas.completeDelayedFetches();
     await Promise.all([

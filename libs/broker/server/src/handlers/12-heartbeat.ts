@@ -1,9 +1,16 @@
 /** Heartbeat: keeps a member's session alive and reports whether its group is rebalancing. */
-import { apis } from '@seatlog/kafka-protocol';
+import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { defineHandler } from '../requests/handler.ts';
 
-export const heartbeat = defineHandler(apis.heartbeat, ({ groups, metadata }) => (request, _context, respond) => {
-  groups.handleRequest('heartbeat', { ...request, clusterTopics: metadata.image.topics }, ({ errorCode }) =>
-    respond({ errorCode }),
-  );
-});
+export const heartbeat = defineHandler(
+  apis.heartbeat,
+  ({ groups, memberWatches, metadata }) =>
+    (request, context, respond) => {
+      groups.handleRequest('heartbeat', { ...request, clusterTopics: metadata.image.topics }, ({ errorCode }) => {
+        const isMember = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
+        if (isMember && request.livenessPort > 0)
+          memberWatches.onHeartbeat(request, { host: context.clientHost, port: request.livenessPort });
+        respond({ errorCode });
+      });
+    },
+);

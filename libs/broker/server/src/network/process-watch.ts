@@ -1,5 +1,5 @@
 /**
- * Finds out that the process of another node has ended, from what only a kernel does.
+ * Finds out that the process of another node, or of a group's member, has ended, from what only a kernel does.
  *
  * The watch holds an idle TCP connection to each listener of the node. It sends nothing, so it needs neither TLS nor a
  * login, and a slow or paused process keeps these connections. When a process ends, its kernel closes all of them. The

@@ -14,6 +14,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import type { AutoTopicCreationManager } from '../controller/auto-topic-creation-manager.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
 import type { GroupCoordinator } from '../groups/group-coordinator.ts';
+import type { MemberWatches } from '../groups/member-watches.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { BrokerMetrics } from '../metrics.ts';
@@ -37,6 +38,7 @@ export interface BrokerServices {
   readonly replicas: ReplicaService;
   readonly fetchSessions: FetchSessionCache;
   readonly groups: GroupCoordinator;
+  readonly memberWatches: MemberWatches;
   readonly transactions: TransactionCoordinator;
   readonly producerIds: ProducerIdManager;
   readonly controllerChannel: ControllerRequests;

@@ -17,6 +17,7 @@ const DEFAULTS = {
   assignors: ['range', 'cooperative-sticky'],
   sessionTimeoutMs: 45_000,
   heartbeatIntervalMs: 3000,
+  livenessPort: 0,
   maxPollIntervalMs: 300_000,
   stallTimeoutMs: null,
   maxPollRecords: 500,
@@ -54,7 +55,7 @@ const ASSIGNORS: Readonly<Record<AssignorName, Assignor>> = {
 
 const UNSUPPORTED_OPTIONS = {
   classic: ['remoteAssignor'],
-  consumer: ['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs'],
+  consumer: ['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs', 'livenessPort'],
 } as const;
 
 export function consumerSettings(options: UntypedOptions): ConsumerSettings {
@@ -81,6 +82,7 @@ export function consumerSettings(options: UntypedOptions): ConsumerSettings {
       'use about a third of sessionTimeoutMs',
     );
   }
+  if (complete.livenessPort > 65_535) throw invalid(`livenessPort is ${complete.livenessPort}`, 'use a TCP port');
   if (maxPollRecords < 1) throw invalid('maxPollRecords is 0', 'use an integer of at least 1');
   if (groupId !== null && topics.length === 0 && autoCommitIntervalMs !== null) {
     throw invalid('autoCommitIntervalMs requires a subscription', 'set topics, or call commit()');

@@ -121,6 +121,12 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   /** Interval between heartbeats in milliseconds. At most half of `sessionTimeoutMs`. Default 3000. */
   readonly heartbeatIntervalMs?: number;
   /**
+   * A TCP port on which this process listens for as long as it runs, such as that of its health checks. A Seatlog broker
+   * watches it, and removes this member as soon as the process has ended, even a static one. Apache Kafka ignores it.
+   * Only for the classic protocol. Default 0, which means none.
+   */
+  readonly livenessPort?: number;
+  /**
    * Maximum time in milliseconds for one call of the handler of `run()`, or between polls and calls of `markProcessed`.
    * If processing takes longer, the consumer leaves the group and rejoins at its next poll. Default 300000 (5 minutes).
    */

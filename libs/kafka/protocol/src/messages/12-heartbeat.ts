@@ -1,5 +1,5 @@
 import { defineApi } from '../api.ts';
-import { int16, int32, string } from '../schema/field.ts';
+import { int16, int32, string, uint16 } from '../schema/field.ts';
 
 export const heartbeat = defineApi({
   key: 12,
@@ -11,6 +11,8 @@ export const heartbeat = defineApi({
     generationId: int32('0+'),
     memberId: string('0+'),
     groupInstanceId: string('3+', { nullable: '3+', default: null }),
+    /** Seatlog's own field. Its tag is far from those of Kafka, which skips a tag that it does not know. */
+    livenessPort: uint16('4+', { tag: 10_000, ignorable: true }),
   },
   response: {
     throttleTimeMs: int32('1+', { ignorable: true }),

@@ -65,7 +65,7 @@ export function groupFields(consumerGroup: string) {
     GROUP_INSTANCE_ID: field.name
       .optional()
       .describe(
-        'Unique id of this process for static membership, with which a restart within the session timeout keeps the partitions.',
+        'Unique id of this process for static membership, with which its successor need not wait for the session timeout, also on Apache Kafka.',
       ),
     SESSION_TIMEOUT_MS: field
       .duration({ min: 6000, max: 1_800_000 })
@@ -79,13 +79,17 @@ export function toConsumerOptions(configuration: {
   readonly CONSUMER_GROUP: string;
   readonly GROUP_INSTANCE_ID?: string | undefined;
   readonly SESSION_TIMEOUT_MS: number;
+  readonly HTTP_PORT: number;
 }) {
   const {
     CONSUMER_GROUP: groupId,
     GROUP_INSTANCE_ID: groupInstanceId,
     SESSION_TIMEOUT_MS: sessionTimeoutMs,
+    HTTP_PORT: livenessPort,
   } = configuration;
-  return { groupId, sessionTimeoutMs, ...(groupInstanceId === undefined ? {} : { groupInstanceId }) };
+  // After a crash, a twin learns from its next heartbeat that it must take over.
+  const takeover = { livenessPort, heartbeatIntervalMs: 1000 };
+  return { groupId, sessionTimeoutMs, ...takeover, ...(groupInstanceId === undefined ? {} : { groupInstanceId }) };
 }
 
 /** `security` is `securityFromEnvironment()` of the client, which this layer cannot import. */

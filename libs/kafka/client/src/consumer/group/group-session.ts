@@ -208,7 +208,7 @@ export class GroupSession extends MemberSession {
     if (this.#isHeartbeatInFlight) return;
     this.#isHeartbeatInFlight = true;
     const { memberId, generation } = this.member;
-    const { groupInstanceId, sessionTimeoutMs } = this.settings;
+    const { groupInstanceId, livenessPort, sessionTimeoutMs } = this.settings;
     try {
       const connection = await this.coordinator.connection(this.purpose);
       const { errorCode } = await connection.request(
@@ -217,6 +217,7 @@ export class GroupSession extends MemberSession {
           groupId: this.groupId,
           generationId: generation,
           memberId,
+          livenessPort,
           ...(version >= 3 ? { groupInstanceId } : {}),
         }),
         { timeoutMs: sessionTimeoutMs },
