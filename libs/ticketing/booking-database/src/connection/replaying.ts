@@ -13,11 +13,15 @@ export const isReplaying: Expression<SqlBool> = eb.exists(
   eb.selectFrom('recovery').select('pending').where('pending', '<>', sql<string[]>`'{}'`),
 );
 
+const latestReplayEnd = eb
+  .selectFrom('recovery')
+  .select(({ ref }) => sql`upper(${ref('replays')}[cardinality(${ref('replays')})])`.as('end'));
+
 /** When the latest replay ended. It is never in the future, even if the clock was ahead then. */
-export const replayEnd = sql`least(now(), coalesce((SELECT upper(replays[cardinality(replays)]) FROM recovery), '-infinity'))`;
+export const replayEnd: Expression<Date> = sql`least(now(), coalesce(${latestReplayEnd}, '-infinity'))`;
 
 /** The clock behind `published_until`, in milliseconds since the epoch. The clocks of the services may be wrong. */
-export const databaseTime = sql`floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint`;
+export const databaseTime = sql<number>`floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint`;
 
 export async function refuseDuringReplay(database: BookingDatabase): Promise<void> {
   const { rows } = await sql`SELECT WHERE ${isReplaying}`.execute(database);

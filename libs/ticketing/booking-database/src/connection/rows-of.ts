@@ -1,10 +1,12 @@
 /** Batches as tables, so that one statement of the builder reads or writes all their rows. */
 import { type AliasedRawBuilder, type SelectQueryBuilder, sql } from 'kysely';
 
-type SqlType = 'uuid' | 'text' | 'integer' | 'bigint' | 'float8' | 'boolean' | 'jsonb' | 'timestamptz';
+type SqlType = 'uuid' | 'text' | 'integer' | 'bigint' | 'float8' | 'boolean' | 'bytea' | 'jsonb' | 'timestamptz';
 
 /** The type of each column, and how to get its value from an item. */
-type Columns<Item> = Readonly<Record<string, readonly [type: SqlType, valueOf: (item: Item) => unknown]>>;
+type Columns<Item> = Readonly<
+  Record<string, readonly [type: SqlType, valueOf: (item: Item, index: number) => unknown]>
+>;
 
 type RowOf<Of extends Columns<never>> = { [Name in keyof Of]: ReturnType<Of[Name][1]> };
 
@@ -23,11 +25,8 @@ export function rowsOf<Item, Of extends Columns<Item>>(items: readonly Item[], d
 }
 
 /** A table `requested` with the column `id`. It does not look at the ids, so it also works in `compileOnce`. */
-export function requestedIds(
-  ids: readonly string[],
-  type: 'uuid' | 'text',
-): AliasedRawBuilder<{ id: string }, 'requested'> {
-  return sql<{ id: string }>`(SELECT * FROM unnest(${ids}::${sql.raw(type)}[]) AS batch (id))`.as('requested');
+export function requestedIds<Id>(ids: readonly Id[], type: SqlType): AliasedRawBuilder<{ id: Id }, 'requested'> {
+  return sql<{ id: Id }>`(SELECT * FROM unnest(${ids}::${sql.raw(type)}[]) AS batch (id))`.as('requested');
 }
 
 /**

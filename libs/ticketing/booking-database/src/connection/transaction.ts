@@ -1,4 +1,4 @@
-import { type CompiledQuery, type QueryResult, type RawBuilder, type Transaction } from 'kysely';
+import { type Compilable, type CompiledQuery, type QueryResult, type RawBuilder, type Transaction } from 'kysely';
 import type { BookingSchema } from '../schema.ts';
 import type { BookingDatabase } from './database.ts';
 import { isConflict } from './database-error.ts';
@@ -34,7 +34,7 @@ export async function inTransaction<T>(
 /** Executes one statement. It begins a transaction only if that is needed for a timeout of its own. */
 export function executeAlone<Row>(
   database: BookingDatabase,
-  statement: RawBuilder<Row> | CompiledQuery<Row>,
+  statement: Compilable<Row> | RawBuilder<Row> | CompiledQuery<Row>,
 ): Promise<QueryResult<Row>> {
   const query = 'sql' in statement ? statement : statement.compile(database);
   if (ownTimeoutMs() === undefined) return database.executeQuery(query);

@@ -20,7 +20,7 @@ import {
   rejectIncompleteOrders,
 } from '../orders/reject-incomplete-orders.ts';
 import { insertIntoOutbox, toPaymentMessage } from '../outbox/outbox.ts';
-import { paymentColumns } from '../payments/payments.ts';
+import { paymentColumns } from '../payments/payment-rows.ts';
 
 const ROWS_PER_PAGE = 1000;
 const FIRST_ID = '00000000-0000-0000-0000-000000000000';
@@ -99,12 +99,14 @@ export async function requestMissingMails(
     await inTransaction(database, (transaction) => insertIntoOutbox(transaction, messages.map(toPaymentMessage)));
     count += messages.length;
   };
+  const paymentOfOrder = database
+    .selectFrom('payments')
+    .select(paymentColumns)
+    .where(sql<boolean>`order_id = o.id AND reference = o.payment_reference`);
   const readPage = (after: string) => sql<MailRow>`
     SELECT id AS "orderId", event_id AS "eventId", currency, payment_reference AS "paymentReference", status, seats,
       ARRAY(SELECT seat_id FROM reservations WHERE order_id = o.id AND reason IS NULL) AS "liveSeatIds",
-      (SELECT to_json(payment) FROM (
-        SELECT ${paymentColumns} FROM payments WHERE order_id = o.id AND reference = o.payment_reference
-      ) AS payment) AS payment,
+      (SELECT to_json(payment) FROM ${paymentOfOrder} AS payment) AS payment,
       (SELECT email IS NOT NULL FROM contacts WHERE order_id = o.id) AS "hasAddress",
       EXISTS (SELECT FROM mails WHERE order_id = o.id AND request->>'kind' = 'confirmation') AS "hasConfirmation",
       ARRAY(SELECT message_id::text FROM mails WHERE order_id = o.id) AS "mailIds",

@@ -20,16 +20,22 @@ export interface ReservationTimes {
 }
 
 /** Returns the reservations of an order sorted by seat id. */
-export async function readOrderTimes(database: BookingDatabase, orderId: string): Promise<readonly ReservationTimes[]> {
-  const { rows } = await sql<ReservationTimes>`
-    SELECT seat_id AS "seatId", orders.status AS "orderStatus", reservations.status, reservations.reason,
-           occurred_at AS "occurredAt", recorded_at AS "recordedAt", ended_at AS "endedAt",
-           (SELECT min(notified_at) FROM refunds WHERE reservation_id = reservations.id) AS "refundedAt",
-           source_partition AS "partition", source_offset AS "offset"
-    FROM reservations JOIN orders ON orders.id = order_id
-    WHERE order_id = ${orderId}
-    ORDER BY seat_id`.execute(database);
-  return rows;
+export function readOrderTimes(database: BookingDatabase, orderId: string): Promise<readonly ReservationTimes[]> {
+  return database
+    .selectFrom('reservations as r')
+    .innerJoin('orders', 'orders.id', 'order_id')
+    .select(['seat_id as seatId', 'orders.status as orderStatus', 'r.status', 'r.reason'])
+    .select(['occurred_at as occurredAt', 'recorded_at as recordedAt', 'ended_at as endedAt'])
+    .select(['source_partition as partition', 'source_offset as offset'])
+    .select(({ selectFrom }) =>
+      selectFrom('refunds')
+        .select(({ fn }) => fn.min('notified_at').as('at'))
+        .whereRef('reservation_id', '=', 'r.id')
+        .as('refundedAt'),
+    )
+    .where('order_id', '=', orderId)
+    .orderBy('seat_id')
+    .execute();
 }
 
 /**

@@ -1,7 +1,9 @@
 import { type EndReason, type OrderStatus, reservationEvents, type ReservationStatus } from '@seatlog/booking';
-import { sql } from 'kysely';
+import type { InferResult } from 'kysely';
+import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
+import { probeEach, requestedIds, rowsOf } from '../connection/rows-of.ts';
 
 export interface OrderState {
   readonly orderId: string;
@@ -26,37 +28,38 @@ export async function readOrder(database: BookingDatabase, orderId: string): Pro
   return (await readOrderStates(database, [orderId]))[0] ?? null;
 }
 
-interface StateRow extends Omit<OrderedSeat, 'seatId' | 'source'> {
-  readonly orderId: string;
-  readonly orderStatus: OrderStatus;
-  readonly orderReason: EndReason | null;
-  readonly paymentReference: string | null;
-  /** Null if the order has no reservation. */
-  readonly seatId: string | null;
-  readonly partition: number | null;
-  readonly offset: number | null;
-}
+const statesLookup = compileOnce((database, orderIds: readonly string[]) =>
+  database
+    .selectFrom(requestedIds(orderIds, 'uuid'))
+    .crossJoinLateral((eb) =>
+      probeEach(eb.selectFrom('orders').selectAll().whereRef('id', '=', 'requested.id')).as('o'),
+    )
+    .leftJoinLateral(
+      (eb) =>
+        probeEach(eb.selectFrom('reservations').selectAll('reservations').whereRef('order_id', '=', 'o.id')).as('r'),
+      (join) => join.onTrue(),
+    )
+    .select(['o.id as orderId', 'o.status as orderStatus', 'o.reason as orderReason'])
+    .select(['payment_reference as paymentReference', 'seat_id as seatId', 'r.status', 'r.reason'])
+    .select(['admitted_at as admittedAt', 'source_partition as partition', 'source_offset as offset'])
+    .orderBy('seat_id'),
+);
+
+/** The columns of the seat are null if the order has no reservation. */
+type StateRow = InferResult<ReturnType<typeof statesLookup>>[number];
 
 /** Like `readOrder`, for several orders. Those without a record are left out. */
 export async function readOrderStates(database: BookingDatabase, orderIds: readonly string[]): Promise<OrderState[]> {
-  // One index probe per order. A join would scan the reservations, whose statistics lag behind during a sale.
-  const { rows } = await sql<StateRow>`
-    SELECT o.id AS "orderId", o.status AS "orderStatus", o.reason AS "orderReason", payment_reference AS "paymentReference",
-           seat_id AS "seatId", r.status, r.reason, admitted_at AS "admittedAt", source_partition AS partition,
-           source_offset AS "offset"
-    FROM unnest(${[...new Set(orderIds)]}::uuid[]) AS requested (id)
-    CROSS JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o
-    LEFT JOIN LATERAL (SELECT * FROM reservations WHERE order_id = o.id OFFSET 0) AS r ON true
-    ORDER BY seat_id`.execute(database);
+  const { rows } = await database.executeQuery(statesLookup(database, [...new Set(orderIds)]));
   return [...Map.groupBy(rows, (row) => row.orderId).values()].flatMap(toOrder);
 }
 
 function toOrder(rows: readonly StateRow[]): OrderState[] {
   const [order] = rows;
   if (order === undefined) return [];
-  const seats = rows.flatMap(({ seatId, status, reason, admittedAt = null, partition, offset }): OrderedSeat[] => {
+  const seats = rows.flatMap(({ seatId, status, reason, admittedAt, partition, offset }): OrderedSeat[] => {
     const source = partition === null || offset === null ? null : { partition, offset };
-    return seatId === null ? [] : [{ seatId, status, reason, admittedAt, source }];
+    return seatId === null || status === null ? [] : [{ seatId, status, reason, admittedAt, source }];
   });
   const { orderId, orderStatus: status, orderReason: reason, paymentReference } = order;
   return [{ orderId, status, reason, paymentReference, seats }];
@@ -81,15 +84,23 @@ export async function findRecorded(
   records: readonly ReservationRecord[],
 ): Promise<readonly string[]> {
   if (records.length === 0) return [];
-  const { rows } = await sql<{ readonly id: string }>`
-    SELECT id FROM unnest(
-      ${records.map(({ reservationId }) => reservationId)}::uuid[],
-      ${records.map(({ partition }) => partition)}::integer[],
-      ${records.map(({ offset }) => offset)}::bigint[]
-    ) AS record (id, partition, record_offset)
-    WHERE EXISTS (SELECT FROM reservations WHERE reservations.id = record.id)
-       OR EXISTS (SELECT FROM parked_records AS parked
-                  WHERE parked.topic = ${reservationEvents.name} AND parked.partition = record.partition
-                    AND parked.record_offset = record.record_offset)`.execute(database);
+  const given = rowsOf(records, {
+    id: ['uuid', (record) => record.reservationId],
+    partition: ['integer', (record) => record.partition],
+    record_offset: ['bigint', (record) => record.offset],
+  });
+  const rows = await database
+    .selectFrom(given.as('record'))
+    .select('id')
+    .where(({ or, exists, selectFrom }) => {
+      const stored = selectFrom('reservations').selectAll().whereRef('reservations.id', '=', 'record.id');
+      const parked = selectFrom('parked_records as parked')
+        .selectAll()
+        .where('parked.topic', '=', reservationEvents.name)
+        .whereRef('parked.partition', '=', 'record.partition')
+        .whereRef('parked.record_offset', '=', 'record.record_offset');
+      return or([exists(stored), exists(parked)]);
+    })
+    .execute();
   return rows.map(({ id }) => id);
 }

@@ -1,6 +1,6 @@
 import type { OrderStatus, PlacedOrder } from '@seatlog/booking';
-import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { arrayOf } from '../connection/expressions.ts';
 
 export interface SessionOrder extends PlacedOrder {
   readonly status: OrderStatus;
@@ -24,7 +24,7 @@ export function readSessionOrders(database: BookingDatabase, query: SessionOrder
         .select('seat_id')
         .whereRef('order_id', '=', 'orders.id')
         .where('reservations.status', '<>', 'CONFIRMED');
-      return sql<string[]>`ARRAY${ended}`.as('endedSeatIds');
+      return arrayOf(ended).as('endedSeatIds');
     })
     .where('session_id', '=', query.sessionId)
     .orderBy('created_at', 'desc')

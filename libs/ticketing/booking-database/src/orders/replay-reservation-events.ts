@@ -16,6 +16,7 @@ import {
 import { sql } from 'kysely';
 import { repeatCancellation } from '../cancellations/cancel-orders.ts';
 import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
 import { type ApplyOptions, decideAndWrite, type SourcedEvent } from './apply-reservation-events.ts';
 import { lockLedger, lockOrders, readReservations } from './lock-ledger.ts';
@@ -88,11 +89,17 @@ export async function replayReservationEvents(
  * may have been lost in the outbox. An event that was created after that ending is another one with the same id.
  */
 async function repeatCancellations(database: BookingDatabase, orderIds: readonly string[]): Promise<void> {
-  const { rows } = await sql<{ id: string }>`
-    SELECT DISTINCT events.id FROM published_outcomes AS outcome
-      JOIN orders ON orders.id = outcome.order_id JOIN events ON events.id = orders.event_id
-    WHERE outcome.order_id = ANY(${orderIds}::uuid[]) AND outcome.reason = 'EVENT_CANCELLED'
-      AND events.cancelled_at IS NULL AND events.created_at <= outcome.ended_at`.execute(database);
+  const rows = await database
+    .selectFrom('published_outcomes as outcome')
+    .innerJoin('orders', 'orders.id', 'outcome.order_id')
+    .innerJoin('events', 'events.id', 'orders.event_id')
+    .select('events.id')
+    .distinct()
+    .where('outcome.order_id', '=', anyOf(orderIds))
+    .where('outcome.reason', '=', 'EVENT_CANCELLED')
+    .where('events.cancelled_at', 'is', null)
+    .whereRef('events.created_at', '<=', 'outcome.ended_at')
+    .execute();
   for (const { id } of rows) await repeatCancellation(database, id);
 }
 

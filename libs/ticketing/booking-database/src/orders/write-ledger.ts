@@ -12,7 +12,7 @@ import type { TraceContext } from '@seatlog/service/tracing';
 import { sql } from 'kysely';
 import type { Insertion } from '../connection/database.ts';
 import { ConcurrentChangeError, isUniqueViolation } from '../connection/database-error.ts';
-import { databaseNow } from '../connection/expressions.ts';
+import { databaseNow, fromEpochMs } from '../connection/expressions.ts';
 import { rowsOf } from '../connection/rows-of.ts';
 import type { BookingTransaction } from '../connection/transaction.ts';
 import {
@@ -139,7 +139,7 @@ function reservationInsertion(
         .selectFrom(rows.as('new'))
         .select(copied)
         .select((eb) => [
-          sql<Date>`to_timestamp(${eb.ref('occurred_ms')} / 1000.0)`.as('occurred_at'),
+          fromEpochMs(eb.ref('occurred_ms')).as('occurred_at'),
           eb.case().when('status', '<>', 'CONFIRMED').then(databaseNow).end().as('ended_at'),
           // After a restore, the door's record can be replayed before its order.
           eb.selectFrom('admissions').select('admitted_at').whereRef('reservation_id', '=', 'new.id').as('admitted_at'),

@@ -12,7 +12,7 @@ import type { TraceContext } from '@seatlog/service/tracing';
 import { type AliasedExpression, sql } from 'kysely';
 import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase, Insertion } from '../connection/database.ts';
-import { ageMs, anyOf, anyRowOf, databaseNow, fromNow } from '../connection/expressions.ts';
+import { ageMs, allOf, anyOf, anyRowOf, databaseNow, fromNow } from '../connection/expressions.ts';
 import { databaseTime } from '../connection/replaying.ts';
 import { probeEach, rowsOf } from '../connection/rows-of.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../connection/transaction.ts';
@@ -147,7 +147,7 @@ const claim = compileOnce(
         query
           .selectFrom('outbox as head')
           .select(['topic', 'record_key'])
-          .where('topic', '<>', sql<string>`ALL(${exceptTopics}::text[])`)
+          .where('topic', '<>', allOf(exceptTopics))
           .where(({ not, exists, selectFrom }) => {
             const blockers = selectFrom('outbox as other')
               .select('other.id')

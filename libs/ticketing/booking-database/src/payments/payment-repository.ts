@@ -2,16 +2,18 @@ import { repositoryOf } from '../connection/repository-of.ts';
 import { readAgreedTime } from '../health/clocks.ts';
 import { readShopIds } from '../health/token-secrets.ts';
 import {
-  claimPayments,
   closePayment,
-  postponePayment,
   recheckChangedPayments,
   recheckPayment,
   recheckUnknownRefunds,
-  renewClaims,
   repayPayment,
   retryPayment,
   retryRefundsOfEvent,
+} from './edit-payments.ts';
+import {
+  claimPayments,
+  postponePayment,
+  renewClaims,
   savePayments,
   wakePayments,
   wakePaymentsOfOrders,

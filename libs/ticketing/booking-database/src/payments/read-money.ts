@@ -5,7 +5,7 @@ import { type SelectQueryBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { ageMs } from '../connection/expressions.ts';
 import type { BookingSchema } from '../schema.ts';
-import { hasFailedRefund, hasRefusedRefund } from './payments.ts';
+import { hasFailedRefund, hasRefusedRefund } from './payment-rows.ts';
 import { isIssued, isUnsettled, orderTotal } from './reconcile-payments.ts';
 import { owedBy, pageOf, problemsOf } from './stuck-payments.ts';
 

@@ -4,7 +4,7 @@ import type { StuckPayment } from '@seatlog/contracts';
 import { type RawBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { STUCK_AFTER_ATTEMPTS } from '../health/stuck-work.ts';
-import { hasFailedRefund, isNotFound } from './payments.ts';
+import { hasFailedRefund, isNotFound } from './payment-rows.ts';
 
 const PAGE_SIZE = 100;
 /** A payment about which nothing is left to do is listed for this long. */

@@ -4,7 +4,7 @@ import { refuseDuringReplay } from '../connection/replaying.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
 import { lockOrders } from '../orders/lock-ledger.ts';
 import { makeChange } from '../outbox/shop-changes.ts';
-import { hasOpenDispute } from '../payments/payments.ts';
+import { hasOpenDispute } from '../payments/payment-rows.ts';
 
 export interface Scan {
   /** The event at whose door the ticket is scanned. */

@@ -4,6 +4,7 @@ import { sql } from 'kysely';
 import { isCurrent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
+import { rowsOf } from '../connection/rows-of.ts';
 import { executeAlone, inTransaction } from '../connection/transaction.ts';
 import { erasureOf, makeChange } from '../outbox/shop-changes.ts';
 import { idBeginsWith } from './find-orders.ts';
@@ -37,15 +38,18 @@ export class ContactRepository {
   /** Keeps a contact that is already stored or erased. */
   async add(contacts: ReadonlyMap<string, Contact>): Promise<void> {
     if (contacts.size === 0) return;
-    const values = [...contacts.values()];
-    await sql`
-      INSERT INTO contacts (order_id, name, email, search_text)
-      SELECT * FROM unnest(
-        ${[...contacts.keys()]}::uuid[],
-        ${values.map(({ name }) => name)}::text[],
-        ${values.map(({ email }) => email)}::text[],
-        ${values.map(searchTextOf)}::text[]
-      ) ON CONFLICT DO NOTHING`.execute(this.#database);
+    const rows = rowsOf([...contacts], {
+      order_id: ['uuid', ([orderId]) => orderId],
+      name: ['text', ([, contact]) => contact.name],
+      email: ['text', ([, contact]) => contact.email],
+      search_text: ['text', ([, contact]) => searchTextOf(contact)],
+    });
+    await this.#database
+      .insertInto('contacts')
+      .columns(rows.columns)
+      .expression((eb) => eb.selectFrom(rows.as('new')).selectAll())
+      .onConflict((conflict) => conflict.doNothing())
+      .execute();
   }
 
   async replace(orderId: string, contact: Contact): Promise<void> {
@@ -68,22 +72,31 @@ export class ContactRepository {
   }
 
   /** Returns the latest confirmed orders with this address, in any case, for events that are neither over nor cancelled. */
-  async findCurrentOrders(email: string, limit: number): Promise<{ orderId: string; isTest: boolean }[]> {
-    const { rows } = await sql<{ orderId: string; isTest: boolean }>`
-      SELECT order_id AS "orderId", test AS "isTest"
-      FROM contacts JOIN orders ON orders.id = order_id JOIN events ON events.id = event_id
-      WHERE lower(email) = lower(${email}) AND status = 'CONFIRMED' AND cancelled_at IS NULL AND ${isCurrent}
-      ORDER BY orders.created_at DESC LIMIT ${limit}`.execute(this.#database);
-    return rows;
+  findCurrentOrders(email: string, limit: number): Promise<{ orderId: string; isTest: boolean }[]> {
+    return this.#database
+      .selectFrom('contacts')
+      .innerJoin('orders', 'orders.id', 'order_id')
+      .innerJoin('events', 'events.id', 'event_id')
+      .select(['order_id as orderId', 'test as isTest'])
+      .where((eb) => eb(eb.fn('lower', ['email']), '=', eb.fn('lower', [eb.val(email)])))
+      .where('status', '=', 'CONFIRMED')
+      .where('cancelled_at', 'is', null)
+      .where(isCurrent)
+      .orderBy('orders.created_at', 'desc')
+      .limit(limit)
+      .execute();
   }
 
   /** Returns the ids of orders of these events that still have a name or an address. */
   async findOrdersOfEvents(eventIds: readonly string[], limit: number): Promise<string[]> {
-    const { rows } = await sql<{ id: string }>`
-      SELECT id FROM orders JOIN contacts ON order_id = id
-      WHERE event_id = ANY(${eventIds}::text[]) AND (name IS NOT NULL OR email IS NOT NULL) LIMIT ${limit}`.execute(
-      this.#database,
-    );
+    const rows = await this.#database
+      .selectFrom('orders')
+      .innerJoin('contacts', 'order_id', 'id')
+      .select('id')
+      .where('event_id', '=', anyOf(eventIds))
+      .where((eb) => eb('name', 'is not', null).or('email', 'is not', null))
+      .limit(limit)
+      .execute();
     return rows.map(({ id }) => id);
   }
 

@@ -1,40 +1,39 @@
 import type { Payment } from '@seatlog/booking';
 import type { FailedMails, MailboxEntry, MailMessage, MailSummary } from '@seatlog/contracts';
-import { sql } from 'kysely';
+import { type NotNull, sql } from 'kysely';
+import { jsonArrayFrom, jsonObjectFrom } from 'kysely/helpers/postgres';
 import { addMissedNotices, type OrderOfEvent, type Schedule } from '../catalogue/event-moves.ts';
 import { readLogo, type StoredLogo } from '../catalogue/read-catalogue.ts';
+import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase } from '../connection/database.ts';
-import { ageMs, fromNow } from '../connection/expressions.ts';
-import { isReplaying } from '../connection/replaying.ts';
+import { ageMs, anyOf, anyRowOf, databaseNow, fromNow, toEpochMs } from '../connection/expressions.ts';
+import { probeEach, requestedIds, rowsOf } from '../connection/rows-of.ts';
 import { executeAlone } from '../connection/transaction.ts';
 import { STUCK_AFTER_ATTEMPTS } from '../health/stuck-work.ts';
+import { claimMails, kindOfMail, mail } from './claim-mails.ts';
 
 /** Older mails leave the mailbox. */
 const MAILBOX_SIZE = 100;
 const LISTED_FAILURES = 20;
+const DAY_MS = 86_400_000;
 /** A refund that is made within this time needs only one mail, which reports the cancellation too. */
 const CANCELLATION_DELAY_MS = 5000;
 
-/** Must match the index `mails_due_by_priority`. */
-const isNotice = sql`(mail.request->>'kind' NOT IN ('confirmation', 'links'))`;
-
-/** The mail would call tickets valid whose payment can still fail. */
-const awaitsCapture = sql`
-  mail.request->>'kind' IN ('confirmation', 'moved') AND EXISTS (
-    SELECT FROM orders WHERE id = mail.order_id AND status = 'CONFIRMED' AND payment_reference IS NOT NULL
-      AND jsonb_path_exists(seats, '$[*] ? (@.amount > 0)')
-      AND NOT EXISTS (
-        SELECT FROM payments WHERE reference = payment_reference AND order_id = orders.id AND status = 'CAPTURED' OFFSET 0
-      )
-    OFFSET 0
-  )`;
-
-/** Selects the failed mails from `mails AS mail`, except for a confirmation that a later one has replaced. */
-const isFailed = sql`
-  status = 'FAILED' AND NOT EXISTS (
-    SELECT FROM mails AS later WHERE later.order_id = mail.order_id AND later.id > mail.id
-      AND mail.request->>'kind' = 'confirmation' AND later.request->>'kind' = 'confirmation'
-  )`;
+/** The failed mails, except for a confirmation that a later one has replaced. */
+const isFailed = mail.and([
+  mail('mail.status', '=', sql.lit('FAILED')),
+  mail.not(
+    mail.exists(
+      mail
+        .selectFrom('mails as later')
+        .select('later.id')
+        .whereRef('later.order_id', '=', 'mail.order_id')
+        .whereRef('later.id', '>', 'mail.id')
+        .where(kindOfMail, '=', 'confirmation')
+        .where(({ ref }) => ref('later.request', '->>').key('kind'), '=', 'confirmation'),
+    ),
+  ),
+]);
 
 export type MailRequest =
   /** The limits on mails do not apply to one that an operator has asked for. */
@@ -99,6 +98,28 @@ export type MailOutcome =
 /** It has the message id, because a restore during the delivery can give the id of the row to another mail (T15). */
 export type SettledMail = MailOutcome & Pick<DueMail, 'messageId' | 'mailId'>;
 
+const backgroundsLookup = compileOnce((database, orderIds: readonly string[]) =>
+  database
+    .selectFrom(requestedIds(orderIds, 'uuid'))
+    .crossJoinLateral((eb) =>
+      probeEach(eb.selectFrom('orders').selectAll().whereRef('id', '=', 'requested.id')).as('o'),
+    )
+    .leftJoin('events', (join) => join.onRef('events.id', '=', 'o.event_id').on('logo', 'is not', null))
+    .select(({ selectFrom }) => {
+      const mails = selectFrom('mails')
+        .select(['message_id as messageId', 'order_id as orderId', 'request', 'mails.status'])
+        .select(({ ref }) => toEpochMs(ref('mails.created_at')).as('createdAt'))
+        .select(({ ref }) => toEpochMs(ref('next_attempt_at')).as('settledAt'))
+        .whereRef('order_id', '=', 'o.id')
+        .orderBy('mails.id');
+      const payment = selectFrom('payments')
+        .select(['payments.status', 'refunds'])
+        .whereRef('order_id', '=', 'o.id')
+        .whereRef('reference', '=', 'o.payment_reference');
+      return ['o.id', 'events.id as logoOf', jsonArrayFrom(mails).as('mails'), jsonObjectFrom(payment).as('payment')];
+    }),
+);
+
 /** The mails that buyers are owed, their outcomes, and the built-in mailbox. */
 export class MailRepository {
   readonly #database: BookingDatabase;
@@ -109,18 +130,31 @@ export class MailRepository {
 
   /** Omits orders without an address, and repeated message ids. Returns the number of new mails. */
   async add(mails: readonly NewMail[]): Promise<number> {
-    const orderIds = mails.map(({ orderId }) => orderId);
-    const { rows } = await sql`
-      INSERT INTO mails (message_id, order_id, request, next_attempt_at)
-      SELECT message_id, order_id, request::jsonb, now() + delay_ms * interval '1 millisecond' FROM unnest(
-        ${mails.map(({ messageId }) => messageId)}::uuid[],
-        ${orderIds}::uuid[],
-        ${mails.map(({ request }) => JSON.stringify(request))}::text[],
-        ${mails.map(({ request }) => (request.kind === 'cancellation' ? CANCELLATION_DELAY_MS : 0))}::integer[]
-      ) WITH ORDINALITY AS mail (message_id, order_id, request, delay_ms, position)
-      WHERE order_id = ANY(ARRAY(SELECT order_id FROM contacts WHERE order_id = ANY(${orderIds}::uuid[]) AND email IS NOT NULL))
-      ORDER BY position ON CONFLICT DO NOTHING RETURNING id`.execute(this.#database);
-    return rows.length;
+    const rows = rowsOf(mails, {
+      message_id: ['uuid', ({ messageId }) => messageId],
+      order_id: ['uuid', ({ orderId }) => orderId],
+      request: ['jsonb', ({ request }) => JSON.stringify(request)],
+      delay_ms: ['integer', ({ request }) => (request.kind === 'cancellation' ? CANCELLATION_DELAY_MS : 0)],
+      position: ['integer', (_mail, index) => index],
+    });
+    const reachableOrders = this.#database
+      .selectFrom('contacts')
+      .select('order_id')
+      .where('order_id', '=', anyOf(mails.map(({ orderId }) => orderId)))
+      .where('email', 'is not', null);
+    const { numInsertedOrUpdatedRows } = await this.#database
+      .insertInto('mails')
+      .columns(['message_id', 'order_id', 'request', 'next_attempt_at'])
+      .expression((eb) =>
+        eb
+          .selectFrom(rows.as('new'))
+          .select(({ ref }) => ['new.message_id', 'new.order_id', 'new.request', fromNow(ref('delay_ms')).as('due_at')])
+          .where('new.order_id', '=', anyRowOf(reachableOrders))
+          .orderBy('position'),
+      )
+      .onConflict((conflict) => conflict.doNothing())
+      .executeTakeFirst();
+    return Number(numInsertedOrUpdatedRows);
   }
 
   addMissedNotices(orders: readonly OrderOfEvent[]): Promise<void> {
@@ -135,52 +169,22 @@ export class MailRepository {
    * A mail that waits for a capture is put back, for longer the older it is. `savePayments` makes it due again.
    */
   async claim(limit: number, leaseMs: number, ownIds: readonly number[] = []): Promise<ClaimedMails> {
-    // A join would scan the table, whose statistics lag behind during a sale.
-    const isWaiting = sql`(id IN (TABLE waiting))`;
-    const statement = sql<DueMail & { isWaiting: boolean }>`
-      WITH due AS MATERIALIZED (
-        SELECT id, order_id, request FROM mails AS mail
-        WHERE status = 'DUE' AND next_attempt_at <= now() AND id <> ALL(${ownIds}::bigint[]) AND NOT ${isReplaying}
-          AND NOT (${isNotice} AND EXISTS (
-            SELECT FROM (SELECT * FROM mails WHERE order_id = mail.order_id AND id < mail.id OFFSET 0) AS earlier
-            WHERE status = 'DUE' AND (attempts > 0 OR next_attempt_at <= now()) OFFSET 0
-          ))
-        ORDER BY ${isNotice}, next_attempt_at LIMIT ${limit} FOR UPDATE SKIP LOCKED
-      ), waiting AS MATERIALIZED (
-        SELECT id FROM due AS mail WHERE ${awaitsCapture}
-      )
-      UPDATE mails SET attempts = attempts + (NOT ${isWaiting})::integer, next_attempt_at = now() + CASE
-        WHEN ${isWaiting} THEN least(greatest(3 * (now() - created_at), interval '3 seconds'), interval '2 minutes')
-        ELSE ${leaseMs} * interval '1 millisecond' END
-      WHERE id = ANY(ARRAY(SELECT id FROM due))
-      RETURNING id AS "mailId", message_id AS "messageId", order_id AS "orderId", request, attempts,
-                ${isWaiting} AS "isWaiting"`;
-    const { rows } = await executeAlone(this.#database, statement);
-    const due = rows.flatMap(({ isWaiting: waits, ...mail }) => (waits ? [] : mail));
+    const { rows } = await executeAlone(this.#database, claimMails(this.#database, limit, leaseMs, ownIds));
+    const due = rows.flatMap(({ isWaiting, ...claimed }) => (isWaiting ? [] : claimed));
     return { due, postponed: rows.length - due.length };
   }
 
   /** Returns one for each id, in their order. */
   async readBackgrounds(orderIds: readonly string[]): Promise<MailBackground[]> {
-    const { rows } = await sql<Omit<MailBackground, 'logo'> & { readonly logoOf: string | null }>`
-      SELECT (
-        SELECT coalesce(json_agg(mail ORDER BY id), '[]') FROM (
-          SELECT id, message_id AS "messageId", order_id AS "orderId", request, status,
-                 extract(epoch FROM created_at) * 1000 AS "createdAt",
-                 extract(epoch FROM next_attempt_at) * 1000 AS "settledAt"
-          FROM mails WHERE order_id = o.id
-        ) AS mail
-      ) AS mails, (
-        SELECT json_build_object('status', status, 'refunds', refunds) FROM payments
-        WHERE order_id = o.id AND reference = o.payment_reference
-      ) AS payment, CASE WHEN e.logo IS NOT NULL THEN e.id END AS "logoOf"
-      FROM unnest(${orderIds}::uuid[]) WITH ORDINALITY AS requested (id, position)
-      LEFT JOIN LATERAL (SELECT * FROM orders WHERE id = requested.id OFFSET 0) AS o ON true
-      LEFT JOIN events AS e ON e.id = o.event_id ORDER BY position`.execute(this.#database);
+    const { rows } = await this.#database.executeQuery(backgroundsLookup(this.#database, orderIds));
     const logos = new Map<string | null, StoredLogo | null>();
     for (const eventId of new Set(rows.flatMap(({ logoOf }) => logoOf ?? [])))
       logos.set(eventId, await readLogo(this.#database, eventId));
-    return rows.map(({ mails, payment, logoOf }) => ({ mails, payment, logo: logos.get(logoOf) ?? null }));
+    const byId = new Map(rows.map((row) => [row.id, row]));
+    return orderIds.map((id) => {
+      const { mails = [], payment = null, logoOf = null } = byId.get(id) ?? {};
+      return { mails, payment, logo: logos.get(logoOf) ?? null };
+    });
   }
 
   async renew({ mailId, attempts }: Pick<DueMail, 'mailId' | 'attempts'>, leaseMs: number): Promise<void> {
@@ -196,53 +200,76 @@ export class MailRepository {
     const keptIds = outcomes.flatMap(({ status, mailId }) => (status === 'KEPT' ? mailId : [])).sort((a, b) => b - a);
     // A message that the later ones push out of the mailbox at once is not stored.
     const oldestShown = keptIds[MAILBOX_SIZE - 1] ?? 0;
-    const rows = outcomes.map((each) => ({
-      ...each,
-      ...('error' in each && { error: each.error.replaceAll('\0', '').toWellFormed() }),
-      ...(each.mailId < oldestShown && { message: null }),
-    }));
-    const statement = sql`
-      UPDATE mails SET status = outcome.status, error = outcome.error, message = outcome.message,
-                       next_attempt_at = now() + coalesce("delayMs", 0) * interval '1 millisecond',
-                       attempts = CASE WHEN "isOutage" THEN least(attempts, ${STUCK_AFTER_ATTEMPTS}) ELSE attempts END
-      FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb)
-        AS outcome ("messageId" uuid, status text, error text, message jsonb, "delayMs" float8, "isOutage" boolean)
-      WHERE message_id = "messageId" AND message_id = ANY(${outcomes.map(({ messageId }) => messageId)}::uuid[])`;
+    const rows = rowsOf(outcomes, {
+      message_id: ['uuid', (each) => each.messageId],
+      status: ['text', (each) => each.status],
+      error: ['text', (each) => ('error' in each ? each.error.replaceAll('\0', '').toWellFormed() : null)],
+      message: [
+        'jsonb',
+        (each) => ('message' in each && each.mailId >= oldestShown ? JSON.stringify(each.message) : null),
+      ],
+      delay_ms: ['float8', (each) => ('delayMs' in each ? each.delayMs : 0)],
+      max_attempts: ['integer', (each) => ('isOutage' in each && each.isOutage ? STUCK_AFTER_ATTEMPTS : null)],
+    });
+    const statement = this.#database
+      .updateTable('mails')
+      .from(rows.as('outcome'))
+      .set(({ ref, fn }) => ({
+        status: ref('outcome.status'),
+        error: ref('outcome.error'),
+        message: ref('outcome.message'),
+        next_attempt_at: fromNow(ref('delay_ms')),
+        attempts: fn<number>('least', ['attempts', 'max_attempts']),
+      }))
+      .whereRef('mails.message_id', '=', 'outcome.message_id')
+      .where('mails.message_id', '=', anyOf(outcomes.map(({ messageId }) => messageId)));
     await executeAlone(this.#database, statement);
-    if (keptIds.length === 0) return;
-    // Two processes that waited for each other's rows would deadlock. The limit makes the planner use the index.
-    await sql`
-      UPDATE mails SET message = NULL WHERE id = ANY(ARRAY(
-        SELECT id FROM mails
-        WHERE id = ANY(ARRAY(
-          SELECT id FROM mails WHERE message IS NOT NULL
-          ORDER BY id DESC OFFSET ${sql.lit(MAILBOX_SIZE)} LIMIT ${sql.lit(2 * MAILBOX_SIZE)}
-        ))
-        FOR UPDATE SKIP LOCKED
-      ))`.execute(this.#database);
+    if (keptIds.length > 0) await this.#trimMailbox();
+  }
+
+  /** Two processes that waited for each other's rows would deadlock. The limit makes the planner use the index. */
+  async #trimMailbox(): Promise<void> {
+    const ids = this.#database.selectFrom('mails').select('id');
+    const surplus = ids
+      .where('message', 'is not', null)
+      .orderBy('id', 'desc')
+      .offset(sql.lit(MAILBOX_SIZE))
+      .limit(sql.lit(2 * MAILBOX_SIZE));
+    const locked = ids.where('id', '=', anyRowOf(surplus)).forUpdate().skipLocked();
+    await this.#database.updateTable('mails').set('message', null).where('id', '=', anyRowOf(locked)).execute();
   }
 
   /** Makes the postponed confirmations of an order due, for example after its address has been corrected. Returns their number. */
   async retryNow(orderId: string): Promise<number> {
-    const { rows } = await sql`
-      UPDATE mails SET next_attempt_at = now()
-      WHERE order_id = ${orderId} AND status = 'DUE' AND error IS NOT NULL AND request->>'kind' = 'confirmation'
-      RETURNING id`.execute(this.#database);
-    return rows.length;
+    const { numUpdatedRows } = await this.#database
+      .updateTable('mails as mail')
+      .set('next_attempt_at', databaseNow)
+      .where((eb) => eb.and({ order_id: orderId, status: 'DUE' }))
+      .where('error', 'is not', null)
+      .where(kindOfMail, '=', 'confirmation')
+      .executeTakeFirst();
+    return Number(numUpdatedRows);
   }
 
   /** Makes all failed mails due again. Returns their number. */
   async retryFailed(): Promise<number> {
-    const { numAffectedRows } = await sql`
-      UPDATE mails AS mail SET status = 'DUE', attempts = 0, error = NULL, next_attempt_at = now()
-      WHERE ${isFailed}`.execute(this.#database);
-    return Number(numAffectedRows);
+    const { numUpdatedRows } = await this.#database
+      .updateTable('mails as mail')
+      .set({ status: 'DUE', attempts: 0, error: null, next_attempt_at: databaseNow })
+      .where(isFailed)
+      .executeTakeFirst();
+    return Number(numUpdatedRows);
   }
 
   async readFailed(): Promise<FailedMails> {
-    const { rows } = await sql<FailedMails['latest'][number] & { count: number }>`
-      SELECT id AS "mailId", order_id AS "orderId", error, count(*) OVER () FROM mails AS mail
-      WHERE ${isFailed} ORDER BY id DESC LIMIT ${LISTED_FAILURES}`.execute(this.#database);
+    const rows = await this.#database
+      .selectFrom('mails as mail')
+      .select(({ fn }) => ['id as mailId', 'order_id as orderId', 'error', fn.countAll<number>().over().as('count')])
+      .where(isFailed)
+      .orderBy('id', 'desc')
+      .limit(LISTED_FAILURES)
+      .$narrowType<{ error: NotNull }>()
+      .execute();
     return {
       count: rows[0]?.count ?? 0,
       latest: rows.map(({ mailId, orderId, error }) => ({ mailId, orderId, error })),
@@ -251,10 +278,13 @@ export class MailRepository {
 
   /** Covers 24 hours, because a mail to a wrong address stays failed for good. */
   async countRecentFailures(): Promise<number> {
-    const { rows } = await sql<{ count: number }>`
-      SELECT count(*) FROM mails AS mail
-      WHERE ${isFailed} AND next_attempt_at > now() - interval '24 hours'`.execute(this.#database);
-    return rows[0]?.count ?? 0;
+    const { count } = await this.#database
+      .selectFrom('mails as mail')
+      .select(({ fn }) => fn.countAll<number>().as('count'))
+      .where(isFailed)
+      .where('next_attempt_at', '>', fromNow(-DAY_MS))
+      .executeTakeFirstOrThrow();
+    return count;
   }
 
   async oldestDueSeconds(): Promise<number> {
@@ -266,11 +296,14 @@ export class MailRepository {
     return ms / 1000;
   }
 
-  async ofOrder(orderId: string): Promise<MailSummary[]> {
-    const { rows } = await sql<MailSummary>`
-      SELECT id AS "mailId", request->>'kind' AS kind, status, to_json(created_at) AS "createdAt", error
-      FROM mails WHERE order_id = ${orderId} ORDER BY id`.execute(this.#database);
-    return rows;
+  ofOrder(orderId: string): Promise<MailSummary[]> {
+    return this.#database
+      .selectFrom('mails as mail')
+      .select(['id as mailId', kindOfMail.as('kind'), 'status', 'error'])
+      .select(({ fn }) => fn<string>('to_json', ['created_at']).as('createdAt'))
+      .where('order_id', '=', orderId)
+      .orderBy('id')
+      .execute();
   }
 
   async readMailbox(): Promise<MailboxEntry[]> {

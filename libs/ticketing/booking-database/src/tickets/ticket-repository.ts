@@ -12,7 +12,7 @@ import { sql } from 'kysely';
 import { type CatalogueEvent, type LabelRow, labelsOf, readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { orderFields } from '../orders/ledger-rows.ts';
-import { hasOpenDispute } from '../payments/payments.ts';
+import { hasOpenDispute } from '../payments/payment-rows.ts';
 import { type Admission, admit, type Scan, undoAdmission, type Undoing } from './admit.ts';
 import { findOrderIds, type OrderSearch } from './find-orders.ts';
 import { countAdmissions, readOrderFigures, readTotals } from './order-figures.ts';
