@@ -1,6 +1,7 @@
 import type { RefundRequested } from '@seatlog/booking';
-import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { anyRowOf, fromEpochMs, rowAddress } from '../connection/expressions.ts';
+import { rowsOf } from '../connection/rows-of.ts';
 import { type BookingTransaction, executeAlone, inTransaction } from '../connection/transaction.ts';
 import { repeatEndings } from '../orders/replay-reservation-events.ts';
 
@@ -41,44 +42,56 @@ export async function pruneInbox(
   before: Date,
   limit: number,
 ): Promise<number> {
-  const statement = sql`
-    DELETE FROM inbox WHERE ctid = ANY(ARRAY(
-      SELECT ctid FROM inbox WHERE consumer = ${consumer} AND received_at < ${before} LIMIT ${limit} FOR UPDATE SKIP LOCKED
-    ))`;
+  const old = database
+    .selectFrom('inbox')
+    .select(rowAddress.as('address'))
+    .where('consumer', '=', consumer)
+    .where('received_at', '<', before)
+    .limit(limit)
+    .forUpdate()
+    .skipLocked();
+  const statement = database.deleteFrom('inbox').where(rowAddress, '=', anyRowOf(old));
   return Number((await executeAlone(database, statement)).numAffectedRows);
 }
 
-async function insertRefunds(
+function insertRefunds(
   transaction: BookingTransaction,
   consumer: string,
   uniqueRefunds: readonly RefundRequested[],
 ): Promise<{ id: string; liveOrderId: string | null }[]> {
-  const { rows } = await sql<{ id: string; liveOrderId: string | null }>`
-    WITH message AS (
-      SELECT * FROM unnest(
-        ${uniqueRefunds.map((refund) => refund.refundId)}::uuid[],
-        ${uniqueRefunds.map((refund) => refund.reservationId)}::uuid[],
-        ${uniqueRefunds.map((refund) => refund.orderId)}::uuid[],
-        ${uniqueRefunds.map((refund) => refund.userId)}::text[],
-        ${uniqueRefunds.map((refund) => refund.seatId)}::text[],
-        ${uniqueRefunds.map((refund) => refund.price.amount)}::integer[],
-        ${uniqueRefunds.map((refund) => refund.price.currency)}::text[],
-        ${uniqueRefunds.map((refund) => refund.reason)}::text[],
-        ${uniqueRefunds.map((refund) => refund.paymentReference)}::text[],
-        ${uniqueRefunds.map((refund) => refund.occurredAt)}::bigint[]
-      ) AS of (id, reservation_id, order_id, user_id, seat_id, amount, currency, reason, payment_reference, occurred_at)
-    ), first_seen AS (
-      INSERT INTO inbox (consumer, message_id) SELECT ${consumer}, id FROM message ORDER BY id
-      ON CONFLICT DO NOTHING RETURNING message_id
+  const rows = rowsOf(uniqueRefunds, {
+    id: ['uuid', (refund) => refund.refundId],
+    reservation_id: ['uuid', (refund) => refund.reservationId],
+    order_id: ['uuid', (refund) => refund.orderId],
+    user_id: ['text', (refund) => refund.userId],
+    seat_id: ['text', (refund) => refund.seatId],
+    amount: ['integer', (refund) => refund.price.amount],
+    currency: ['text', (refund) => refund.price.currency],
+    reason: ['text', (refund) => refund.reason],
+    payment_reference: ['text', (refund) => refund.paymentReference],
+    occurred_ms: ['bigint', (refund) => refund.occurredAt],
+  });
+  const copied = rows.columns.filter((column) => column !== 'occurred_ms');
+  const messages = transaction.selectFrom(rows.as('message')).orderBy('id');
+  const firstSeen = transaction
+    .insertInto('inbox')
+    .columns(['consumer', 'message_id'])
+    .expression(messages.select(({ val }) => [val(consumer).as('consumer'), 'id']))
+    .onConflict((conflict) => conflict.doNothing())
+    .returning('message_id');
+  return transaction
+    .with('first_seen', () => firstSeen)
+    .insertInto('refunds')
+    .columns([...copied, 'requested_at'])
+    .expression(({ selectFrom }) =>
+      messages
+        .select(({ ref }) => [...copied, fromEpochMs(ref('occurred_ms')).as('requested_at')])
+        .where('id', 'in', selectFrom('first_seen').select('message_id')),
     )
-    INSERT INTO refunds (id, reservation_id, order_id, user_id, seat_id, amount, currency, reason, payment_reference,
-                         requested_at)
-    SELECT id, reservation_id, order_id, user_id, seat_id, amount, currency, reason, payment_reference,
-           to_timestamp(occurred_at / 1000.0)
-    FROM message JOIN first_seen ON message_id = id
-    ORDER BY id
-    ON CONFLICT DO NOTHING RETURNING id, (
-      SELECT order_id FROM reservations WHERE id = refunds.reservation_id AND reason IS NULL
-    ) AS "liveOrderId"`.execute(transaction);
-  return rows;
+    .onConflict((conflict) => conflict.doNothing())
+    .returning(({ selectFrom }) => {
+      const live = selectFrom('reservations as r').where('r.reason', 'is', null);
+      return ['id', live.select('r.order_id').whereRef('r.id', '=', 'reservation_id').as('liveOrderId')];
+    })
+    .execute();
 }

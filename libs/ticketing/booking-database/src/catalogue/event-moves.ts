@@ -9,9 +9,10 @@
 import type { EventMove } from '@seatlog/contracts';
 import type { EventDetails } from '@seatlog/seating-plans';
 import { endOf } from '@seatlog/seating-plans/definitions';
-import { type RawBuilder, sql } from 'kysely';
+import { type RawBuilder, type SelectQueryBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
+import type { BookingSchema } from '../schema.ts';
 
 /** After a new date, buyers can cancel for this long, but not after the start. */
 const REOPENED_REFUNDS_MS = 14 * 24 * 3_600_000;
@@ -49,23 +50,34 @@ export function compareSchedules(from: Schedule, to: Schedule): Pick<EventMove, 
   return { hasNewDate: from.startsAt !== to.startsAt, hasNewVenue: to.venue !== null && from.venue !== to.venue };
 }
 
+export function confirmedOrdersOf(
+  database: BookingDatabase,
+  eventId: string,
+): SelectQueryBuilder<BookingSchema, 'orders', object> {
+  return database.selectFrom('orders').where('event_id', '=', eventId).where('status', '=', sql.lit('CONFIRMED'));
+}
+
 export async function planMove(database: BookingDatabase, from: EventDetails, to: EventDetails): Promise<MovePlan> {
   const previous = scheduleOf(from);
   const now = Date.now();
   const { hasNewDate, hasNewVenue } = compareSchedules(previous, scheduleOf(to));
-  const latest = await sql<{ until: Date | null }>`
-    SELECT refundable_until AS until FROM event_moves WHERE event_id = ${to.eventId}
-    ORDER BY moved_at DESC LIMIT 1`.execute(database);
+  const latest = await database
+    .selectFrom('event_moves')
+    .select('refundable_until as until')
+    .where('event_id', '=', to.eventId)
+    .orderBy('moved_at', 'desc')
+    .limit(1)
+    .executeTakeFirst();
   const untilStart = (time: number): Date => new Date(Math.min(time, to.startsAt.getTime()));
-  const earlier = latest.rows[0]?.until ?? null;
+  const earlier = latest?.until ?? null;
   const reopenedUntil = earlier && untilStart(earlier.getTime());
   const isOver = endOf(to).getTime() <= now;
   const isMove = isOver ? endOf(from).getTime() > now : hasNewDate || hasNewVenue;
   if (!isMove) return { move: null, previous, reopenedUntil };
-  const { rows } = await sql<Pick<EventMove, 'orders' | 'notified'>>`
-    SELECT count(*) AS orders, count(email) AS notified FROM orders LEFT JOIN contacts ON order_id = id
-    WHERE event_id = ${to.eventId} AND status = 'CONFIRMED'`.execute(database);
-  const { orders = 0, notified = 0 } = rows[0] ?? {};
+  const { orders, notified } = await confirmedOrdersOf(database, to.eventId)
+    .leftJoin('contacts', 'order_id', 'id')
+    .select(({ fn }) => [fn.countAll<number>().as('orders'), fn.count<number>('email').as('notified')])
+    .executeTakeFirstOrThrow();
   if (isOver)
     return { move: { hasNewDate, hasNewVenue, orders, notified: 0, endsEvent: true }, previous, reopenedUntil };
   return {
@@ -83,11 +95,12 @@ export async function recordMove(
 ): Promise<void> {
   if (move === null || move.endsEvent) return;
   await sql`SELECT pg_advisory_xact_lock(${MOVE_LOCK})`.execute(transaction);
-  await sql`
-    INSERT INTO event_moves (event_id, moved_at, previous, refundable_until)
-    VALUES (${eventId}, clock_timestamp(), ${JSON.stringify(previous)}, ${reopenedUntil})`.execute(transaction);
-  const { rows } = await sql<{ id: string }>`
-    SELECT id FROM orders WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(transaction);
+  const columns = { previous: JSON.stringify(previous), refundable_until: reopenedUntil };
+  await transaction
+    .insertInto('event_moves')
+    .values({ event_id: eventId, moved_at: sql`clock_timestamp()`, ...columns })
+    .execute();
+  const rows = await confirmedOrdersOf(transaction, eventId).select('id').execute();
   const isLatest = sql`moved_at = (SELECT max(moved_at) FROM event_moves WHERE event_id = ${eventId})`;
   for (let start = 0; start < rows.length; start += ORDERS_PER_STATEMENT) {
     const orders = rows.slice(start, start + ORDERS_PER_STATEMENT).map(({ id }) => ({ orderId: id, eventId }));

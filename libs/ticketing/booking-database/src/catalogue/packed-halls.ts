@@ -1,7 +1,8 @@
 /** The table `packed_halls` is a cache of the table `seats`. A row counts only for the revision that it names. */
-import { type HallParts, PackedHall } from '@seatlog/seating-plans/definitions';
+import { PackedHall } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
 import { type CatalogueEvent, isCurrent, readHall } from './read-catalogue.ts';
 
 type Revision = Pick<CatalogueEvent, 'eventId' | 'revision'>;
@@ -16,9 +17,11 @@ export async function readPackedHalls(
   database: BookingDatabase,
   events: readonly CatalogueEvent[],
 ): Promise<EventWithHall[]> {
-  const { rows } = await sql<Revision & HallParts>`
-    SELECT event_id AS "eventId", revision, prices, blocked, bytes FROM packed_halls
-    WHERE event_id = ANY(${events.map(({ eventId }) => eventId)}::text[])`.execute(database);
+  const rows = await database
+    .selectFrom('packed_halls')
+    .select(['event_id as eventId', 'revision', 'prices', 'blocked', 'bytes'])
+    .where('event_id', '=', anyOf(events.map(({ eventId }) => eventId)))
+    .execute();
   const stored = new Map(rows.map((row) => [row.eventId, row]));
   return Array.fromAsync(events, async (event) => {
     const row = stored.get(event.eventId);
@@ -42,14 +45,15 @@ interface AppliedFile {
   readonly isUnfinished: boolean;
 }
 
-export async function readAppliedFile(
-  database: BookingDatabase,
-  { eventId, revision }: Revision,
-): Promise<AppliedFile> {
-  const { rows } = await sql<AppliedFile>`
-    SELECT (SELECT file_digest FROM packed_halls WHERE event_id = ${eventId} AND revision = ${revision}) AS "fileDigest",
-           EXISTS (SELECT FROM unfinished_events WHERE event_id = ${eventId}) AS "isUnfinished"`.execute(database);
-  return rows[0] ?? { fileDigest: null, isUnfinished: false };
+export function readAppliedFile(database: BookingDatabase, { eventId, revision }: Revision): Promise<AppliedFile> {
+  const hall = database.selectFrom('packed_halls').where('event_id', '=', eventId).where('revision', '=', revision);
+  const unfinished = database.selectFrom('unfinished_events').selectAll().where('event_id', '=', eventId);
+  return database
+    .selectNoFrom(({ exists }) => [
+      hall.select('file_digest').as('fileDigest'),
+      exists(unfinished).$castTo<boolean>().as('isUnfinished'),
+    ])
+    .executeTakeFirstOrThrow();
 }
 
 /** Returns the number of seats, including blocked ones, of each event that is not over. */

@@ -5,6 +5,7 @@ import { type Selectable, sql } from 'kysely';
 import { compileOnce } from '../connection/compile-once.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { anyOf } from '../connection/expressions.ts';
+import { requestedIds } from '../connection/rows-of.ts';
 import type { EventsTable, SeatsTable } from '../schema.ts';
 
 export type CatalogueEvent = StoredEvent;
@@ -60,14 +61,22 @@ export interface SectionCounts {
   readonly sold: number;
 }
 
-export async function countSeats(database: BookingDatabase, eventIds: readonly string[]): Promise<SectionCounts[]> {
-  const { rows } = await sql<SectionCounts>`
-    SELECT seats.event_id AS "eventId", section, count(*) FILTER (WHERE seats.status = 'ON_SALE') AS seats,
-           count(*) FILTER (WHERE seats.status = 'BLOCKED') AS blocked,
-           count(reservations.id) FILTER (WHERE seats.status = 'ON_SALE') AS sold
-    FROM seats LEFT JOIN reservations ON seat_id = seats.id AND reservations.status = 'CONFIRMED'
-    WHERE seats.event_id = ANY(${eventIds}::text[]) GROUP BY seats.event_id, section`.execute(database);
-  return rows;
+export function countSeats(database: BookingDatabase, eventIds: readonly string[]): Promise<SectionCounts[]> {
+  return database
+    .selectFrom('seats')
+    .leftJoin('reservations as r', (join) =>
+      join.onRef('seat_id', '=', 'seats.id').on('r.status', '=', sql.lit('CONFIRMED')),
+    )
+    .select(({ fn }) => [
+      'seats.event_id as eventId',
+      'section',
+      fn.countAll<number>().filterWhere('seats.status', '=', 'ON_SALE').as('seats'),
+      fn.countAll<number>().filterWhere('seats.status', '=', 'BLOCKED').as('blocked'),
+      fn.count<number>('r.id').filterWhere('seats.status', '=', 'ON_SALE').as('sold'),
+    ])
+    .where('seats.event_id', '=', anyOf(eventIds))
+    .groupBy(['seats.event_id', 'section'])
+    .execute();
 }
 
 const eventById = compileOnce((database, eventId: string) => selectEvents(database).where('id', '=', eventId));
@@ -83,11 +92,12 @@ export interface StoredLogo extends Logo {
 
 /** Returns null if the event does not exist, or has no logo. */
 export async function readLogo(database: BookingDatabase, eventId: string): Promise<StoredLogo | null> {
-  const { rows } = await sql<{ logo: Logo; bytes: Buffer }>`
-    SELECT organiser -> 'logo' AS logo, logo AS bytes FROM events WHERE id = ${eventId} AND logo IS NOT NULL`.execute(
-    database,
-  );
-  return rows[0] === undefined ? null : { ...rows[0].logo, bytes: rows[0].bytes };
+  const event = await database
+    .selectFrom('events')
+    .select(['organiser', 'logo'])
+    .where('id', '=', eventId)
+    .executeTakeFirst();
+  return event?.logo && event.organiser?.logo ? { ...event.organiser.logo, bytes: event.logo } : null;
 }
 
 /** The hall of an unknown event is empty. */
@@ -250,17 +260,16 @@ export async function readReservedSeats(database: BookingDatabase, eventId: stri
 }
 
 /** Probes the index once per seat, because the planner has no statistics when a sale starts on an empty table. */
-export async function readLiveReservations(
+export function readLiveReservations(
   database: BookingDatabase,
   seatIds: readonly string[],
 ): Promise<LiveReservation[]> {
-  const { rows } = await sql<LiveReservation>`
-    SELECT seat_id AS "seatId", order_id AS "orderId", r.id AS "reservationId", epoch
-    FROM unnest(${seatIds}::text[]) AS requested (id)
-    CROSS JOIN LATERAL (
-      SELECT * FROM reservations WHERE seat_id = requested.id AND status = 'CONFIRMED' LIMIT 1
-    ) AS r`.execute(database);
-  return rows;
+  const live = database.selectFrom('reservations').selectAll().where('status', '=', sql.lit('CONFIRMED'));
+  return database
+    .selectFrom(requestedIds(seatIds, 'text'))
+    .crossJoinLateral(({ ref }) => live.where('seat_id', '=', ref('requested.id')).limit(sql.lit(1)).as('r'))
+    .select(['seat_id as seatId', 'order_id as orderId', 'r.id as reservationId', 'epoch'])
+    .execute();
 }
 
 /** Omits unknown reservations. */

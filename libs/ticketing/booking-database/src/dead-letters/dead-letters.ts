@@ -1,4 +1,5 @@
 /** Replays and discards parked records. */
+import { randomUUID } from 'node:crypto';
 import {
   type Decision,
   MAX_RESOLVED_OFFSETS,
@@ -132,9 +133,8 @@ async function markResolved(
 }
 
 async function publishAgain(transaction: BookingTransaction, { topic, key, value }: DeadLetter): Promise<void> {
-  await sql`
-    INSERT INTO outbox (message_id, topic, record_key, payload)
-    VALUES (gen_random_uuid(), ${topic}, ${key}, ${String(value)}::jsonb)`.execute(transaction);
+  const message = { message_id: randomUUID(), topic, record_key: key, payload: String(value) };
+  await transaction.insertInto('outbox').values(message).execute();
 }
 
 /** Adding partitions moves a key, possibly to a lower partition. */

@@ -2,8 +2,11 @@
  * Records that can never be processed. In `reservation-events`, later records with the same key are parked
  * too, so that a replay preserves the order.
  */
-import { sql } from 'kysely';
+import { type SelectQueryBuilder, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { anyOf } from '../connection/expressions.ts';
+import { rowsOf } from '../connection/rows-of.ts';
+import type { BookingSchema } from '../schema.ts';
 
 export interface RecordToPark {
   readonly record: {
@@ -26,22 +29,30 @@ const MAX_KEY_BYTES = 1000;
 
 /** Skips the records that are already parked. */
 export async function parkRecords(database: BookingDatabase, failures: readonly RecordToPark[]): Promise<void> {
-  const records = failures.map(({ record }) => record);
-  // A message can quote the record, and PostgreSQL refuses a text with this character.
-  const messages = failures.map(({ message }) => message.slice(0, MAX_MESSAGE_LENGTH).replaceAll('\0', ' '));
+  const rows = rowsOf(failures, {
+    topic: ['text', ({ record }) => record.topic],
+    partition: ['integer', ({ record }) => record.partition],
+    record_offset: ['bigint', ({ record }) => record.offset],
+    record_key: ['bytea', ({ record }) => record.keyBytes?.subarray(0, MAX_KEY_BYTES) ?? null],
+    record_value: ['bytea', ({ record }) => record.valueBytes],
+    code: ['text', ({ code }) => code],
+    // A message can quote the record, and PostgreSQL refuses a text with this character.
+    message: ['text', ({ message }) => message.slice(0, MAX_MESSAGE_LENGTH).replaceAll('\0', ' ')],
+    attempts: ['integer', ({ attempts }) => attempts],
+  });
   // Two groups read payment-events. Both insert in the same order, so that they cannot deadlock.
-  await sql`
-    INSERT INTO parked_records (topic, partition, record_offset, record_key, record_value, code, message, attempts)
-    SELECT * FROM unnest(
-      ${records.map(({ topic }) => topic)}::text[],
-      ${records.map(({ partition }) => partition)}::integer[],
-      ${records.map(({ offset }) => offset)}::bigint[],
-      ${records.map(({ keyBytes }) => keyBytes?.subarray(0, MAX_KEY_BYTES) ?? null)}::bytea[],
-      ${records.map(({ valueBytes }) => valueBytes)}::bytea[],
-      ${failures.map(({ code }) => code)}::text[],
-      ${messages}::text[],
-      ${failures.map(({ attempts }) => attempts)}::integer[]
-    ) ORDER BY 1, 2, 3 ON CONFLICT (topic, partition, record_offset) DO NOTHING`.execute(database);
+  const sorted = database
+    .selectFrom(rows.as('new'))
+    .selectAll()
+    .orderBy('topic')
+    .orderBy('partition')
+    .orderBy('record_offset');
+  await database
+    .insertInto('parked_records')
+    .columns(rows.columns)
+    .expression(sorted)
+    .onConflict((conflict) => conflict.columns(['topic', 'partition', 'record_offset']).doNothing())
+    .execute();
 }
 
 /** Returns the key in the format that `parkedKeys` uses. */
@@ -49,13 +60,21 @@ export function parkedKeyOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('base64');
 }
 
+function anyUnresolved(
+  database: BookingDatabase,
+  topic: string,
+): SelectQueryBuilder<BookingSchema, 'parked_records', object> {
+  return database
+    .selectFrom('parked_records')
+    .select('topic')
+    .where('topic', '=', topic)
+    .where('replayed_at', 'is', null)
+    .limit(sql.lit(1));
+}
+
 /** The sorting makes the planner use the index, which has no resolved records. */
 export async function hasParkedRecords(database: BookingDatabase, topic: string): Promise<boolean> {
-  const { rows } = await sql`
-    SELECT FROM parked_records WHERE topic = ${topic} AND replayed_at IS NULL ORDER BY record_key LIMIT 1`.execute(
-    database,
-  );
-  return rows.length > 0;
+  return (await anyUnresolved(database, topic).orderBy('record_key').executeTakeFirst()) !== undefined;
 }
 
 export async function isAnyKeyParked(
@@ -63,10 +82,8 @@ export async function isAnyKeyParked(
   topic: string,
   keys: readonly Uint8Array[],
 ): Promise<boolean> {
-  const { rows } = await sql`
-    SELECT FROM parked_records
-    WHERE topic = ${topic} AND replayed_at IS NULL AND record_key = ANY(${keys}::bytea[]) LIMIT 1`.execute(database);
-  return rows.length > 0;
+  const query = anyUnresolved(database, topic).where('record_key', '=', anyOf(keys.map((key) => Buffer.from(key))));
+  return (await query.executeTakeFirst()) !== undefined;
 }
 
 /**

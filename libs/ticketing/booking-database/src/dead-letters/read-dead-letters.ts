@@ -10,6 +10,7 @@ import {
 } from '@seatlog/booking';
 import { type RawBuilder, type Selectable, sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { probeEach, requestedIds } from '../connection/rows-of.ts';
 import type { BookingSchema } from '../schema.ts';
 
 /** The topics whose consumers park records. */
@@ -68,10 +69,15 @@ export async function* readDeadLetterPages(
     SELECT json_agg(id ORDER BY ${logOrder}) AS ids, json_agg(coalesce(length(record_value), 0) ORDER BY ${logOrder}) AS sizes
     FROM parked_records WHERE replayed_at IS NULL AND ${hasTopic} AND ${mayHaveKey(key)}`.execute(database);
   for (const ids of inPages(found[0]?.ids ?? [], found[0]?.sizes ?? [])) {
-    const { rows } = await sql<Row>`
-      SELECT parked.* FROM unnest(${ids}::bigint[]) AS requested (id)
-      CROSS JOIN LATERAL (SELECT * FROM parked_records WHERE id = requested.id OFFSET 0) AS parked
-      WHERE replayed_at IS NULL ORDER BY ${logOrder}`.execute(database);
+    const rows = await database
+      .selectFrom(requestedIds(ids, 'bigint'))
+      .crossJoinLateral((eb) =>
+        probeEach(eb.selectFrom('parked_records').selectAll().whereRef('id', '=', 'requested.id')).as('parked'),
+      )
+      .selectAll('parked')
+      .where('replayed_at', 'is', null)
+      .orderBy(logOrder)
+      .execute();
     yield rows.filter((row) => key === undefined || keyOf(row) === key).map(toDeadLetter);
   }
 }

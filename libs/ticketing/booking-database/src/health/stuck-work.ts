@@ -2,6 +2,7 @@
 import type { Round, Stall } from '@seatlog/service';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { ageMs, databaseNow } from '../connection/expressions.ts';
 
 /** One or two failures in a row are routine. */
 export const STUCK_AFTER_ATTEMPTS = 3;
@@ -71,19 +72,27 @@ export async function announceStalls(
 
 /** A replay that fails comes first. The loops that only wait for it are left out, because they would hide the cause. */
 export async function readStalls(database: BookingDatabase): Promise<ServiceStall[]> {
-  const { rows } = await sql<ServiceStall>`
-    SELECT service, name, reason, code, (extract(epoch FROM now() - since) * 1000)::float8 AS "sinceMs"
-    FROM stalls WHERE valid_until > now() AND code <> ${WRONG_CLOCK} ORDER BY since`.execute(database);
+  const rows = await database
+    .selectFrom('stalls')
+    .select(({ ref }) => ['service', 'name', 'reason', 'code', ageMs(ref('since')).as('sinceMs')])
+    .where('valid_until', '>', databaseNow)
+    .where('code', '<>', WRONG_CLOCK)
+    .orderBy('since')
+    .execute();
   const causes = rows.filter(({ code }) => code !== AWAITS_REPLAY);
   return causes.some(isReplay) ? [...causes.filter(isReplay), ...causes.filter((stall) => !isReplay(stall))] : rows;
 }
 
 /** Returns a sentence for each service and machine whose clock differs from that of the database (T34). */
 export async function readWrongClocks(database: BookingDatabase): Promise<string[]> {
-  const { rows } = await sql<Pick<Stall, 'reason'>>`
-    SELECT reason FROM stalls WHERE valid_until > now() AND code = ${WRONG_CLOCK} ORDER BY name, service`.execute(
-    database,
-  );
+  const rows = await database
+    .selectFrom('stalls')
+    .select('reason')
+    .where('valid_until', '>', databaseNow)
+    .where('code', '=', WRONG_CLOCK)
+    .orderBy('name')
+    .orderBy('service')
+    .execute();
   return rows.map(({ reason }) => reason);
 }
 

@@ -1,5 +1,6 @@
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { fromNow } from '../connection/expressions.ts';
 
 /** Takes the place of the service in the row of a secret that nothing accepts any more. Payments still name it. */
 const RETIRED = 'retired';
@@ -13,10 +14,12 @@ export interface SecretUse {
 }
 
 export async function announceSecrets(database: BookingDatabase, use: SecretUse, forMs: number): Promise<void> {
-  await sql`
-    INSERT INTO token_secrets
-    VALUES (${use.service}, ${use.signs}, ${use.accepts}::text[], now() + ${forMs} * interval '1 millisecond')
-    ON CONFLICT (service, signs, accepts) DO UPDATE SET used_until = excluded.used_until`.execute(database);
+  const lease = { used_until: fromNow(forMs) };
+  await database
+    .insertInto('token_secrets')
+    .values({ service: use.service, signs: use.signs, accepts: [...use.accepts], ...lease })
+    .onConflict((conflict) => conflict.columns(['service', 'signs', 'accepts']).doUpdateSet(lease))
+    .execute();
 }
 
 /** Returns the running services that refuse what this one signs, or sign what it refuses. */
@@ -47,8 +50,6 @@ export async function takeRetiredSecrets(database: BookingDatabase, { accepts }:
  * them, and the services announce the present ones to a rebuilt database. Until they have, the list is empty.
  */
 export async function readShopIds(database: BookingDatabase): Promise<string[]> {
-  const { rows } = await sql<{ id: string }>`SELECT DISTINCT unnest(accepts || signs) AS id FROM token_secrets`.execute(
-    database,
-  );
-  return rows.map(({ id }) => id);
+  const rows = await database.selectFrom('token_secrets').select(['accepts', 'signs']).execute();
+  return [...new Set(rows.flatMap(({ accepts, signs }) => [...accepts, signs]))];
 }

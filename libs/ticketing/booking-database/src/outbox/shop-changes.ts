@@ -6,7 +6,6 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import {
-  type Edition,
   type EventEdited,
   type PaymentEdited,
   reservationEvents,
@@ -15,9 +14,9 @@ import {
   supersedes,
 } from '@seatlog/booking';
 import { type RawBuilder, sql } from 'kysely';
-import { addMissedNotices } from '../catalogue/event-moves.ts';
+import { addMissedNotices, confirmedOrdersOf } from '../catalogue/event-moves.ts';
 import type { BookingDatabase } from '../connection/database.ts';
-import { setsRevisions } from '../connection/expressions.ts';
+import { databaseNow, setsRevisions } from '../connection/expressions.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
 import { MailRepository } from '../tickets/mail-repository.ts';
 import { refundMailsBetween } from '../tickets/refund-mails.ts';
@@ -171,18 +170,34 @@ export function erasureOf(orderIds: RawBuilder<unknown>): RawBuilder<unknown> {
 async function storePayment(transaction: BookingTransaction, edited: PaymentEdited): Promise<void> {
   const { orderId, reference, eventId, amount, currency, status, captureFailure, edition } = edited;
   const refunds = edited.refunds.map((each) => (each.status === 'REPAID' ? { ...each, note: LOST_NOTE } : each));
-  // The condition is that of `supersedes`.
-  const { rows } = await sql`
-    INSERT INTO payments AS stored (order_id, reference, event_id, amount, currency, status, capture_failure, refunds,
-                                    closed_note, edition, edited_at, must_look_up)
-    VALUES (${orderId}, ${reference}, ${eventId}, ${amount}, ${currency}, ${status}, ${captureFailure}, ${JSON.stringify(refunds)},
-            ${edited.isClosed ? LOST_NOTE : null}, ${edition}, ${new Date(edited.editedAt)}, true)
-    ON CONFLICT (order_id, reference) DO UPDATE SET
-      amount = excluded.amount, status = excluded.status, capture_failure = excluded.capture_failure,
-      refunds = excluded.refunds, closed_note = excluded.closed_note, edition = excluded.edition,
-      edited_at = excluded.edited_at, must_look_up = true, claim = NULL, due_at = now()
-    WHERE (excluded.edition, stored.edited_at) > (stored.edition, excluded.edited_at) RETURNING 1`.execute(transaction);
-  if (rows.length === 0) return;
+  const changes = {
+    amount,
+    status,
+    capture_failure: captureFailure,
+    refunds: JSON.stringify(refunds),
+    closed_note: edited.isClosed ? LOST_NOTE : null,
+    edition,
+    edited_at: new Date(edited.editedAt),
+    must_look_up: true,
+  };
+  const { numInsertedOrUpdatedRows } = await transaction
+    .insertInto('payments')
+    .values({ order_id: orderId, reference, event_id: eventId, currency, ...changes })
+    .onConflict((conflict) =>
+      conflict
+        .columns(['order_id', 'reference'])
+        .doUpdateSet({ ...changes, claim: null, due_at: databaseNow })
+        // The condition is that of `supersedes`.
+        .where((eb) =>
+          eb(
+            eb.refTuple('excluded.edition', 'payments.edited_at'),
+            '>',
+            eb.refTuple('payments.edition', 'excluded.edited_at'),
+          ),
+        ),
+    )
+    .executeTakeFirst();
+  if (numInsertedOrUpdatedRows === 0n) return;
   const mails = refundMailsBetween({ ...edited, refunds: [] }, edited);
   await new MailRepository(transaction).add(
     mails.filter(({ request }) => 'how' in request && request.how === 'repaid'),
@@ -193,19 +208,23 @@ async function storePayment(transaction: BookingTransaction, edited: PaymentEdit
 async function collectPart(transaction: BookingTransaction, edited: EventEdited): Promise<void> {
   const { eventId, part, parts, data } = edited;
   const isMissing = async (): Promise<boolean> => {
-    const stored = await sql<Edition>`
-      SELECT edition, (extract(epoch FROM edited_at) * 1000)::bigint AS "editedAt" FROM events
-      WHERE id = ${eventId}`.execute(transaction);
-    return supersedes(edited, stored.rows[0]);
+    const stored = await transaction
+      .selectFrom('events')
+      .select(['edition', 'edited_at'])
+      .where('id', '=', eventId)
+      .executeTakeFirst();
+    return supersedes(edited, stored && { edition: stored.edition, editedAt: stored.edited_at?.getTime() ?? 0 });
   };
   // The first check needs no lock, so that a worker does not wait while the next event of a season is stored.
   if (!(await isMissing())) return;
   await sql`SELECT pg_advisory_xact_lock(${EVENTS_LOCK})`.execute(transaction);
   if (!(await isMissing())) return;
   const editedAt = new Date(edited.editedAt);
-  await sql`
-    INSERT INTO event_parts (event_id, edited_at, part, data) VALUES (${eventId}, ${editedAt}, ${part}, ${data})
-    ON CONFLICT DO NOTHING`.execute(transaction);
+  await transaction
+    .insertInto('event_parts')
+    .values({ event_id: eventId, edited_at: editedAt, part, data })
+    .onConflict((conflict) => conflict.doNothing())
+    .execute();
   const { rows } = await sql<{ text: string }>`
     SELECT string_agg(data, '' ORDER BY part) AS text FROM event_parts
     WHERE event_id = ${eventId} AND edited_at = ${editedAt} HAVING count(*) = ${parts}`.execute(transaction);
@@ -215,7 +234,11 @@ async function collectPart(transaction: BookingTransaction, edited: EventEdited)
       throw new Error(`the data of the event ${eventId} is corrupt`, { cause });
     });
     await storeEvent(transaction, eventId, JSON.parse(json.toString()) as EventRows);
-    await sql`DELETE FROM event_parts WHERE event_id = ${eventId} AND edited_at <= ${editedAt}`.execute(transaction);
+    await transaction
+      .deleteFrom('event_parts')
+      .where('event_id', '=', eventId)
+      .where('edited_at', '<=', editedAt)
+      .execute();
   }
 }
 
@@ -240,10 +263,8 @@ async function storeEvent(transaction: BookingTransaction, eventId: string, rows
   if (moves.length === 0) return;
   const added = await sql`${insertion('event_moves', moves)} ON CONFLICT DO NOTHING RETURNING 1`.execute(transaction);
   if (added.rows.length === 0) return;
-  const orders = await sql<{ orderId: string; eventId: string }>`
-    SELECT id AS "orderId", event_id AS "eventId" FROM orders
-    WHERE event_id = ${eventId} AND status = 'CONFIRMED'`.execute(transaction);
-  await addMissedNotices(transaction, orders.rows);
+  const orders = confirmedOrdersOf(transaction, eventId).select(['id as orderId', 'event_id as eventId']);
+  await addMissedNotices(transaction, await orders.execute());
 }
 
 /** Call it in the transaction that gives the event a revision which covers all its seats. */

@@ -2,6 +2,7 @@
 import type { OrderStatus } from '@seatlog/booking';
 import { sql } from 'kysely';
 import type { BookingDatabase } from '../connection/database.ts';
+import { ageMs } from '../connection/expressions.ts';
 
 /** The names of ghost buyers, and of the buyers of a load test. */
 const SIMULATED_BUYER = '^(ghost-|load-[0-9a-z]+-[0-9]+$)';
@@ -35,14 +36,26 @@ export interface SaleRows {
 }
 
 export async function readSale(database: BookingDatabase, eventId: string): Promise<SaleRows> {
-  const orders = await sql<{ status: OrderStatus; count: number }>`
-    SELECT status, count(*) FROM orders WHERE event_id = ${eventId} GROUP BY status`.execute(database);
-  const pendingOrders = await sql<PendingOrder>`
-    SELECT id AS "orderId", jsonb_array_length(seats) AS seats,
-           (extract(epoch FROM now() - created_at) * 1000)::float8 AS "ageMs",
-           (SELECT count(*) FROM reservations WHERE order_id = orders.id) AS "recordedSeats"
-    FROM orders WHERE status = 'PENDING' AND event_id = ${eventId}
-    ORDER BY created_at LIMIT ${MAX_PENDING_ORDERS}`.execute(database);
+  const ofEvent = database.selectFrom('orders').where('event_id', '=', eventId);
+  const orders = await ofEvent
+    .select(({ fn }) => ['status', fn.countAll<number>().as('count')])
+    .groupBy('status')
+    .execute();
+  const pendingOrders = await ofEvent
+    .select(({ fn, ref, selectFrom }) => [
+      'id as orderId',
+      fn<number>('jsonb_array_length', ['seats']).as('seats'),
+      ageMs(ref('created_at')).as('ageMs'),
+      selectFrom('reservations')
+        .select(fn.countAll<number>().as('count'))
+        .whereRef('order_id', '=', 'orders.id')
+        .$asScalar()
+        .as('recordedSeats'),
+    ])
+    .where('status', '=', sql.lit('PENDING'))
+    .orderBy('created_at')
+    .limit(MAX_PENDING_ORDERS)
+    .execute();
   const minutes = await sql<SaleRows['minutes'][number]>`
     SELECT count(*) FILTER (WHERE user_id !~ ${SIMULATED_BUYER}) AS people,
            count(*) FILTER (WHERE user_id ~ ${SIMULATED_BUYER}) AS ghosts
@@ -58,8 +71,8 @@ export async function readSale(database: BookingDatabase, eventId: string): Prom
     FROM reservations WHERE event_id = ${eventId} GROUP BY seat_id`.execute(database);
   return {
     seats: seats.rows,
-    orders: new Map(orders.rows.map(({ status, count }) => [status, count])),
-    pendingOrders: pendingOrders.rows,
+    orders: new Map(orders.map(({ status, count }) => [status, count])),
+    pendingOrders,
     minutes: minutes.rows,
   };
 }

@@ -1,7 +1,9 @@
 import { sql } from 'kysely';
+import { readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { refuseDuringReplay } from '../connection/replaying.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
+import { reservationColumns, type StoredReservationRow } from '../orders/ledger-rows.ts';
 import { lockOrders } from '../orders/lock-ledger.ts';
 import { makeChange } from '../outbox/shop-changes.ts';
 import { hasOpenDispute } from '../payments/payment-rows.ts';
@@ -35,43 +37,49 @@ export interface Admission {
 export function admit(database: BookingDatabase, scan: Scan): Promise<Admission | null> {
   return inTransaction(database, async (transaction) => {
     await refuseDuringReplay(transaction);
-    const {
-      rows: [found],
-    } = await sql<{ order_id: string; event_id: string }>`
-      SELECT order_id, event_id FROM reservations WHERE id = ${scan.reservationId}`.execute(transaction);
+    const found = await readTicket(transaction, scan.reservationId);
     if (found === undefined) return null;
     const orderId = found.order_id;
     if (found.event_id !== scan.eventId) return { result: 'OTHER_EVENT', orderId };
     const [order] = await lockOrders(transaction, [orderId]);
     if (await isCancelled(transaction, scan.eventId)) return { result: 'CANCELLED', orderId };
     if (order?.status === 'PENDING') return { result: 'NOT_CONFIRMED', orderId };
-    return { result: (await refusalOf(transaction, scan)) ?? (await insertAdmission(transaction, scan)), orderId };
+    return { result: (await refusalOf(transaction, found)) ?? (await insertAdmission(transaction, scan)), orderId };
   });
+}
+
+function readTicket(transaction: BookingTransaction, reservationId: string): Promise<StoredReservationRow | undefined> {
+  return transaction
+    .selectFrom('reservations')
+    .select(reservationColumns)
+    .where('id', '=', reservationId)
+    .executeTakeFirst();
 }
 
 /** Fulfilment cancels the orders of a cancelled event, but it can take long to reach this one (P15). */
 async function isCancelled(transaction: BookingTransaction, eventId: string): Promise<boolean> {
-  const { rows } = await sql`SELECT FROM events WHERE id = ${eventId} AND cancelled_at IS NOT NULL`.execute(
-    transaction,
-  );
-  return rows.length > 0;
+  return Boolean((await readEvent(transaction, eventId))?.cancelledAt);
 }
 
 async function refusalOf(
   transaction: BookingTransaction,
-  { reservationId }: Scan,
+  { id: reservationId, seat_id: seatId }: StoredReservationRow,
 ): Promise<'CANCELLED' | 'RESOLD' | 'DISPUTED' | null> {
-  const {
-    rows: [owner],
-  } = await sql<{ id: string; isDisputed: boolean }>`
-    SELECT id, admitted_at IS NULL AND EXISTS (
-      SELECT FROM orders JOIN payments ON reference = payment_reference AND payments.order_id = orders.id
-      WHERE orders.id = reservations.order_id AND ${hasOpenDispute}
-    ) AS "isDisputed"
-    FROM reservations
-    WHERE status = 'CONFIRMED' AND seat_id = (SELECT seat_id FROM reservations WHERE id = ${reservationId})`.execute(
-    transaction,
-  );
+  const owner = await transaction
+    .selectFrom('reservations')
+    .select((eb) => {
+      const disputes = eb
+        .selectFrom('orders')
+        .innerJoin('payments', 'reference', 'payment_reference')
+        .select('reference')
+        .whereRef('payments.order_id', '=', 'orders.id')
+        .whereRef('orders.id', '=', 'reservations.order_id')
+        .where(hasOpenDispute);
+      return ['id', eb('admitted_at', 'is', null).and(eb.exists(disputes)).as('isDisputed')];
+    })
+    .where('status', '=', sql.lit('CONFIRMED'))
+    .where('seat_id', '=', seatId)
+    .executeTakeFirst();
   if (owner === undefined) return 'CANCELLED';
   if (owner.id !== reservationId) return 'RESOLD';
   return owner.isDisputed ? 'DISPUTED' : null;
@@ -82,11 +90,19 @@ async function insertAdmission(transaction: BookingTransaction, scan: Scan): Pro
   const change = { type: 'TicketAdmitted', version: 1, reservationId, scanId, gate, admittedAt: Date.now() } as const;
   if (await makeChange(transaction, change)) return 'ADMITTED';
   // Two turnstiles can count their scans alike, so only the door that has admitted the ticket can retry.
-  const { rows } = await sql`
-    SELECT FROM admissions WHERE reservation_id = ${reservationId} AND scan_id = ${scanId} AND gate = ${gate}`.execute(
-    transaction,
-  );
-  return rows.length > 0 ? 'ADMITTED' : 'ALREADY_ADMITTED';
+  const first = await readAdmission(transaction, reservationId);
+  return first?.scanId === scanId && first.gate === gate ? 'ADMITTED' : 'ALREADY_ADMITTED';
+}
+
+function readAdmission(
+  transaction: BookingTransaction,
+  reservationId: string,
+): Promise<Pick<Scan, 'scanId' | 'gate'> | undefined> {
+  return transaction
+    .selectFrom('admissions')
+    .select(['scan_id as scanId', 'gate'])
+    .where('reservation_id', '=', reservationId)
+    .executeTakeFirst();
 }
 
 export interface Undoing {
@@ -103,20 +119,13 @@ export function undoAdmission(database: BookingDatabase, undoing: Undoing): Prom
   const { eventId, reservationId, admittedAt, gate } = undoing;
   return inTransaction(database, async (transaction) => {
     await refuseDuringReplay(transaction);
-    const read = () =>
-      transaction
-        .selectFrom('reservations')
-        .select(['order_id', 'admitted_at'])
-        .where('id', '=', reservationId)
-        .where('event_id', '=', eventId)
-        .executeTakeFirst();
-    const found = await read();
-    if (found === undefined) return false;
+    const found = await readTicket(transaction, reservationId);
+    if (found?.event_id !== eventId) return false;
     await lockOrders(transaction, [found.order_id]);
-    if ((await read())?.admitted_at?.getTime() !== admittedAt.getTime()) return false;
-    const { rows } = await sql<{ gate: string }>`
-      SELECT gate FROM admissions WHERE reservation_id = ${reservationId}`.execute(transaction);
-    const admission = { reservationId, admittedAt: admittedAt.getTime(), gate: rows[0]?.gate ?? '' };
+    const locked = await readTicket(transaction, reservationId);
+    if (locked?.admitted_at?.getTime() !== admittedAt.getTime()) return false;
+    const stored = await readAdmission(transaction, reservationId);
+    const admission = { reservationId, admittedAt: admittedAt.getTime(), gate: stored?.gate ?? '' };
     const undone = { undoneAt: Date.now(), undoneAtGate: gate };
     return makeChange(transaction, { type: 'AdmissionUndone', version: 1, ...admission, ...undone });
   });

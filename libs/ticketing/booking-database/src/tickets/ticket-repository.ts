@@ -9,6 +9,7 @@ import type {
   UndoneAdmission,
 } from '@seatlog/contracts';
 import { sql } from 'kysely';
+import { confirmedOrdersOf } from '../catalogue/event-moves.ts';
 import { type CatalogueEvent, type LabelRow, labelsOf, readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { orderFields } from '../orders/ledger-rows.ts';
@@ -96,9 +97,11 @@ export class TicketRepository {
 
   /** Returns the confirmed orders of an event by name, in parts. Orders without a name are last. */
   async confirmedOrders(eventId: string, by: DoorListOrder = 'name'): Promise<AsyncIterable<readonly TicketOrder[]>> {
-    const { rows } = await sql<{ id: string; name: string | null }>`
-      SELECT o.id, c.name FROM orders AS o LEFT JOIN contacts AS c ON c.order_id = o.id
-      WHERE o.event_id = ${eventId} AND o.status = 'CONFIRMED' ORDER BY o.id`.execute(this.#database);
+    const rows = await confirmedOrdersOf(this.#database, eventId)
+      .leftJoin('contacts', 'order_id', 'id')
+      .select(['id', 'name'])
+      .orderBy('id')
+      .execute();
     const keyOf = (name: string): string => sortForm(by === 'name' ? name : `${surnameOf(name)} ${name}`);
     const sorted = rows
       .map(({ id, name }) => ({ id, key: name === null ? '\uffff' : keyOf(name) }))
@@ -108,8 +111,8 @@ export class TicketRepository {
 
   /** Returns all orders of an event, oldest first, in parts. */
   async ordersWithFigures(eventId: string): Promise<AsyncIterable<readonly [TicketOrder, OrderFigures][]>> {
-    const { rows } = await sql<{ id: string }>`
-      SELECT id FROM orders WHERE event_id = ${eventId} ORDER BY created_at, id`.execute(this.#database);
+    const ofEvent = this.#database.selectFrom('orders').select('id').where('event_id', '=', eventId);
+    const rows = await ofEvent.orderBy('created_at').orderBy('id').execute();
     return inParts(rows, async (orderIds) => {
       const orders = await this.readOrders(orderIds);
       const figures = await readOrderFigures(this.#database, orderIds);
@@ -138,11 +141,14 @@ export class TicketRepository {
 
   /** Oldest first. */
   async readUndoneAdmissions(orderId: string): Promise<UndoneAdmission[]> {
-    const { rows } = await sql<Omit<UndoneAdmission, 'admittedAt' | 'undoneAt'> & { admittedAt: Date; undoneAt: Date }>`
-      SELECT seat_id AS "seatId", u.admitted_at AS "admittedAt", gate, undone_at AS "undoneAt",
-             undone_at_gate AS "undoneAtGate"
-      FROM undone_admissions AS u JOIN reservations ON id = reservation_id
-      WHERE order_id = ${orderId} ORDER BY undone_at`.execute(this.#database);
+    const rows = await this.#database
+      .selectFrom('undone_admissions as undone')
+      .innerJoin('reservations', 'id', 'reservation_id')
+      .select(['seat_id as seatId', 'undone.admitted_at as admittedAt', 'gate'])
+      .select(['undone_at as undoneAt', 'undone_at_gate as undoneAtGate'])
+      .where('order_id', '=', orderId)
+      .orderBy('undone_at')
+      .execute();
     return rows.map((row) => ({
       ...row,
       admittedAt: row.admittedAt.toISOString(),

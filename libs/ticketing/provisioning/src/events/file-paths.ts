@@ -4,7 +4,7 @@
  */
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { BookingDatabase } from '@seatlog/booking-database';
+import { allOf, type BookingDatabase } from '@seatlog/booking-database';
 import type { PackedEvent } from '@seatlog/seating-plans/definitions';
 import { sql } from 'kysely';
 import { planEvent } from './plan-event.ts';
@@ -26,7 +26,11 @@ export async function rememberApplied(
   const { eventId } = file.details;
   const full = fullPathOf(file.path);
   const path = startFolder !== undefined && dirname(full) === realpathSync(startFolder) ? basename(full) : full;
-  await sql`DELETE FROM applied_event_files WHERE event_id = ${eventId} AND revision < ${revision}`.execute(database);
+  await database
+    .deleteFrom('applied_event_files')
+    .where('event_id', '=', eventId)
+    .where('revision', '<', revision)
+    .execute();
   await sql`
     INSERT INTO applied_event_files (event_id, path, event_created_at, revision)
     SELECT id, ${path}, created_at, revision FROM events WHERE id = ${eventId} AND revision = ${revision}
@@ -37,16 +41,21 @@ export async function rememberApplied(
 
 /** Returns whether the event is as `events apply` has left it with this file of a start. */
 export async function isAsApplied(database: BookingDatabase, eventId: string, path: string): Promise<boolean> {
-  const { rows } = await sql`
-    SELECT FROM applied_event_files JOIN events USING (revision)
-    WHERE id = ${eventId} AND event_id = id AND event_created_at = created_at
-      AND path IN (${fullPathOf(path)}, ${basename(path)})`.execute(database);
-  return rows.length > 0;
+  const applied = await database
+    .selectFrom('applied_event_files as applied')
+    .innerJoin('events', 'id', 'event_id')
+    .select('id')
+    .where('id', '=', eventId)
+    .whereRef('applied.revision', '=', 'events.revision')
+    .whereRef('event_created_at', '=', 'created_at')
+    .where('path', 'in', [fullPathOf(path), basename(path)])
+    .executeTakeFirst();
+  return applied !== undefined;
 }
 
 export async function rememberStartFiles(database: BookingDatabase, paths: readonly string[]): Promise<void> {
   const full = paths.map(fullPathOf);
-  await sql`DELETE FROM start_files WHERE path <> ALL(${full}::text[])`.execute(database);
+  await database.deleteFrom('start_files').where('path', '<>', allOf(full)).execute();
   await sql`INSERT INTO start_files SELECT unnest(${full}::text[]) ON CONFLICT DO NOTHING`.execute(database);
 }
 

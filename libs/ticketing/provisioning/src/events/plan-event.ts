@@ -20,7 +20,6 @@ import {
   sectionIdsOf,
   type StoredHall,
 } from '@seatlog/seating-plans/definitions';
-import { sql } from 'kysely';
 import { compareEvents, type EventChanges, type Sales, summarizeEvent } from './event-changes.ts';
 
 /** These are notes and not refusals, because a folder with such a file must stay usable. */
@@ -121,9 +120,12 @@ async function compareWithStored(
 }
 
 export async function readSales(database: BookingDatabase, eventId: string): Promise<Sales> {
-  const { rows } = await sql<{ seat_id: string; is_sold: boolean }>`
-    SELECT seat_id, bool_or(status = 'CONFIRMED') AS is_sold FROM reservations WHERE event_id = ${eventId}
-    GROUP BY seat_id`.execute(database);
+  const rows = await database
+    .selectFrom('reservations')
+    .select((eb) => ['seat_id', eb.fn<boolean>('bool_or', [eb('status', '=', 'CONFIRMED')]).as('is_sold')])
+    .where('event_id', '=', eventId)
+    .groupBy('seat_id')
+    .execute();
   return { sold: new Set(rows.filter((row) => row.is_sold).map((row) => row.seat_id)), hasOrders: rows.length > 0 };
 }
 

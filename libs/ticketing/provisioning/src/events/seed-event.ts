@@ -37,13 +37,23 @@ export async function seedEvent(database: BookingDatabase, event: EventToSeed): 
   const { startsAt, saleStartsAt = null, saleEndsAt = startsAt, refundableUntil = startsAt } = event;
   return inTransaction(database, async (transaction) => {
     await sql`SELECT ${setsRevisions}`.execute(transaction);
-    const created = await sql`
-      INSERT INTO events (id, name, starts_at, currency, sale_starts_at, sale_ends_at, refundable_until, sections,
-                          time_zone, test)
-      VALUES (${eventId}, ${event.name}, ${startsAt}, ${event.currency}, ${saleStartsAt}, ${saleEndsAt},
-              ${refundableUntil}, ${details}, ${event.timeZone ?? 'UTC'}, ${event.test ?? true})
-      ON CONFLICT (id) DO NOTHING`.execute(transaction);
-    if (created.numAffectedRows !== 1n) return;
+    const created = await transaction
+      .insertInto('events')
+      .values({
+        id: eventId,
+        name: event.name,
+        starts_at: startsAt,
+        currency: event.currency,
+        sale_starts_at: saleStartsAt,
+        sale_ends_at: saleEndsAt,
+        refundable_until: refundableUntil,
+        sections: details,
+        time_zone: event.timeZone ?? 'UTC',
+        test: event.test ?? true,
+      })
+      .onConflict((conflict) => conflict.column('id').doNothing())
+      .executeTakeFirst();
+    if (created.numInsertedOrUpdatedRows !== 1n) return;
     await sql`
       INSERT INTO seats (id, event_id, section, row_name, number, price)
       SELECT ${eventId} || ':' || section || '-' || row_number || '-' || seat_number,

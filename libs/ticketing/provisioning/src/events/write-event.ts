@@ -50,11 +50,14 @@ export async function writeEvent(writer: EventWriter, edit: EventEdit, digest: s
  * has written none.
  */
 export async function publishUnfinished(transaction: BookingTransaction, eventId: string): Promise<boolean> {
-  const { rows } = await sql`
-    UPDATE events SET revision = revision + 1 WHERE id = ${eventId} AND id IN (SELECT event_id FROM unfinished_events)
-    RETURNING 1`.execute(transaction);
-  if (rows.length > 0) await announceEdition(transaction, eventId);
-  return rows.length > 0;
+  const { numUpdatedRows } = await transaction
+    .updateTable('events')
+    .set('revision', (eb) => eb('revision', '+', 1))
+    .where('id', '=', eventId)
+    .where('id', 'in', transaction.selectFrom('unfinished_events').select('event_id'))
+    .executeTakeFirst();
+  if (numUpdatedRows > 0) await announceEdition(transaction, eventId);
+  return numUpdatedRows > 0;
 }
 
 async function writeInParts(
@@ -68,9 +71,11 @@ async function writeInParts(
       // The transaction that keeps other changes of events out must still exist, and must not become idle.
       await sql`SELECT`.execute(writer.transaction);
       if (!(await lockSeats(own, part))) return false;
-      await sql`INSERT INTO unfinished_events VALUES (${details.eventId}) ON CONFLICT DO NOTHING`.execute(
-        own.transaction,
-      );
+      await own.transaction
+        .insertInto('unfinished_events')
+        .values({ event_id: details.eventId })
+        .onConflict((conflict) => conflict.doNothing())
+        .execute();
       await writeSeats(own.transaction, details, part);
       return true;
     });

@@ -2,7 +2,7 @@
  * Seats are locked as the worker locks them, before it is checked that they are unsold. An order in flight is therefore
  * either recorded first, and protects its seats, or finds them withdrawn, and is rejected.
  */
-import { type BookingTransaction, readLiveReservations, SEATS_PER_STATEMENT } from '@seatlog/booking-database';
+import { anyOf, type BookingTransaction, readLiveReservations, SEATS_PER_STATEMENT } from '@seatlog/booking-database';
 import type { EventDetails, HallSeat } from '@seatlog/seating-plans';
 import { sql } from 'kysely';
 import type { EventEdit } from './plan-event.ts';
@@ -61,7 +61,11 @@ export async function writeSeats(
 ): Promise<void> {
   const { removed, kept = [] } = Object.groupBy(writes, ({ ordinal }) => (ordinal === null ? 'removed' : 'kept'));
   if (removed !== undefined)
-    await sql`UPDATE seats SET status = 'REMOVED' WHERE id = ANY(${idsOf(removed)}::text[])`.execute(transaction);
+    await transaction
+      .updateTable('seats')
+      .set('status', 'REMOVED')
+      .where('id', '=', anyOf(idsOf(removed)))
+      .execute();
   const changing = ['price', 'has_zero_price', 'currency', 'category', 'x', 'y', 'flags', 'ordinal', 'status'];
   const fixed = ['id', 'event_id', 'section', 'row_name', 'number', 'row_label', 'seat_label'];
   const list = (columns: readonly string[]) => sql.join(columns.map((column) => sql.ref(column)));

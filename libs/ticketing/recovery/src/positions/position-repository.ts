@@ -1,9 +1,11 @@
 import {
+  anyOf,
   applyShopChanges,
   type BookingDatabase,
   CancellationRepository,
   ContactRepository,
   DatabaseBehindError,
+  databaseNow,
   databaseTime,
   DeadLetterRepository,
   inTransaction,
@@ -99,8 +101,8 @@ export class PositionRepository {
   /** Stores the state that `next` returns. `now` is the time of the database. Transitions wait for each other. */
   transition(next: (stored: StoredRecovery, now: number) => RecoveryState): Promise<void> {
     return inTransaction(this.#database, async (transaction) => {
-      const lock = sql<{ now: number }>`SELECT ${databaseTime} AS now FROM recovery FOR NO KEY UPDATE`;
-      const now = (await lock.execute(transaction)).rows[0]?.now ?? 0;
+      const lock = transaction.selectFrom('recovery').select(databaseTime.as('now')).forNoKeyUpdate();
+      const now = (await lock.executeTakeFirst())?.now ?? 0;
       const { publishedUntil, replayId, pending } = next(await new PositionRepository(transaction).readRecovery(), now);
       const isCurrent = sql`${pending.length === 0}::boolean`;
       await sql`
@@ -149,9 +151,12 @@ export class PositionRepository {
     return inTransaction(this.#database, async (transaction) => {
       if (!(await new PositionRepository(transaction).replace(name, before, after))) return false;
       // The former topic may have had more partitions.
-      await sql`DELETE FROM log_positions WHERE consumer = ${name} AND topic_id <> ${after[0]?.topicId}`.execute(
-        transaction,
-      );
+      const topicId = after[0]?.topicId ?? null;
+      await transaction
+        .deleteFrom('log_positions')
+        .where('consumer', '=', name)
+        .where('topic_id', '<>', topicId)
+        .execute();
       await new PositionRepository(transaction).addLoss(topic);
       if (next !== undefined) await new PositionRepository(transaction).transition(next);
       return true;
@@ -160,23 +165,39 @@ export class PositionRepository {
 
   /** Makes a worker repair what the lost records were to cause. */
   async addLoss(topic: string): Promise<void> {
-    await sql`INSERT INTO log_losses (topic) VALUES (${topic})`.execute(this.#database);
+    await this.#database.insertInto('log_losses').values({ topic }).execute();
   }
 
   /** Oldest first. */
-  async readLosses(): Promise<LogLoss[]> {
-    const { rows } = await sql<LogLoss>`
-      SELECT id, topic, noticed_at AS "noticedAt", repaired_at AS "repairedAt", rejected_orders AS "rejectedOrders"
-      FROM log_losses ORDER BY id`.execute(this.#database);
-    return rows;
+  readLosses(): Promise<LogLoss[]> {
+    return this.#database
+      .selectFrom('log_losses')
+      .select([
+        'id',
+        'topic',
+        'noticed_at as noticedAt',
+        'repaired_at as repairedAt',
+        'rejected_orders as rejectedOrders',
+      ])
+      .orderBy('id')
+      .execute();
   }
 
   /** Adds the rejected orders to the first of these losses. */
   async markRepaired(ids: readonly number[], rejectedOrders: number): Promise<void> {
-    await sql`
-      UPDATE log_losses SET repaired_at = now(),
-        rejected_orders = rejected_orders + CASE WHEN id = ${ids[0]} THEN ${rejectedOrders}::integer ELSE 0 END
-      WHERE id = ANY(${ids}::integer[])`.execute(this.#database);
+    await this.#database
+      .updateTable('log_losses')
+      .set('repaired_at', databaseNow)
+      .set('rejected_orders', (eb) =>
+        eb
+          .case()
+          .when('id', '=', ids[0] ?? 0)
+          .then(eb('rejected_orders', '+', rejectedOrders))
+          .elseRef('rejected_orders')
+          .end(),
+      )
+      .where('id', '=', anyOf(ids))
+      .execute();
   }
 
   /**
