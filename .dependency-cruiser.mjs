@@ -16,13 +16,15 @@ const groups = {
   tools: ['tools', 'testing', 'ticketing', 'broker', 'kafka', 'platform'],
 };
 
-/** Folders of `load-tests` that each of them may import. `lab.ts` joins the engine with the levels and the reports. */
+/** Folders of `load-tests` that each of them may import. `lab.ts` joins the runner with its subjects and the reports. */
 const labLayers = {
-  engine: [],
-  levels: ['engine'],
-  report: ['engine'],
-  study: ['engine', 'levels', 'report', 'lab'],
-  server: ['engine', 'levels', 'report', 'lab', 'study'],
+  run: [],
+  faults: ['run'],
+  sale: ['run', 'faults', 'broker'],
+  broker: ['run', 'faults', 'sale'],
+  report: ['run'],
+  study: ['run', 'faults', 'sale', 'broker', 'report', 'lab'],
+  server: ['run', 'faults', 'sale', 'broker', 'report', 'lab', 'study'],
 };
 
 /** Parts of libraries whose folders, like those of the apps, may not import each other in a circle. */
@@ -31,7 +33,7 @@ const sortedLibraries = [
   'libs/platform/service/src',
   'libs/ticketing/recovery/src',
   'libs/ticketing/waiting-room/src',
-  'load-tests/levels/sale',
+  'load-tests/sale',
 ];
 
 const operations = '^libs\\/ticketing\\/recovery\\/src\\/(backup|restore|recover|operations)[/.]';

@@ -1,24 +1,24 @@
-/** Gives the engine its levels and its reports, which it does not import itself. */
+/** Gives the runner its levels and its reports, which it does not import itself. */
 import { randomInt } from 'node:crypto';
 import { CommandError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { fingerprint } from './engine/machine/fingerprint.ts';
-import { createPlan, type Origin } from './engine/plan/create-plan.ts';
-import { type Matrix, unknownName } from './engine/plan/matrix.ts';
-import type { Plan } from './engine/plan/plan.ts';
-import type { LevelName } from './engine/plan/settings.ts';
-import type { RunFolder } from './engine/run-folder/run-folder.ts';
-import { executeRun, type RunOptions } from './engine/runner/run-lab.ts';
-import { executeQuestions } from './engine/runner/run-questions.ts';
-import type { Level } from './engine/runner/subject.ts';
-import { figureNames } from './engine/statistics/attempt-figures.ts';
-import { verdictNames } from './engine/verdict.ts';
-import { brokerLevel } from './levels/broker/broker-level.ts';
-import { derivedLevel } from './levels/derived-topics/derived-level.ts';
-import { drillLevel } from './levels/drill/drill-level.ts';
-import { replayLevel } from './levels/scenarios/replay-level.ts';
-import { ticketingLevel } from './levels/sale/ticketing-level.ts';
-import { storageLevel } from './levels/storage/storage-level.ts';
+import { fingerprint } from './run/machine/fingerprint.ts';
+import { createPlan, type Origin } from './run/plan/create-plan.ts';
+import { type Matrix, unknownName } from './run/plan/matrix.ts';
+import type { Plan } from './run/plan/plan.ts';
+import type { LevelName } from './run/plan/settings.ts';
+import type { RunFolder } from './run/run-folder/run-folder.ts';
+import { executeRun, type RunOptions } from './run/runner/run-lab.ts';
+import { executeQuestions } from './run/runner/run-questions.ts';
+import type { Level } from './run/runner/subject.ts';
+import { figureNames } from './run/statistics/attempt-figures.ts';
+import { verdictNames } from './run/verdict.ts';
+import { brokerLevel } from './broker/produce/broker-level.ts';
+import { derivedLevel } from './broker/derived-topics/derived-level.ts';
+import { drillLevel } from './broker/drill/drill-level.ts';
+import { replayLevel } from './broker/scenarios/replay-level.ts';
+import { ticketingLevel } from './sale/ticketing-level.ts';
+import { storageLevel } from './broker/storage/storage-level.ts';
 import { writeReports } from './report/render-report.ts';
 
 export const SEED_RANGE = 1_000_000;
@@ -72,8 +72,8 @@ export function originOf(name: string, command: string): Omit<Origin, 'seed'> {
 }
 
 /** Loads its code on demand, because most commands of the lab do not need the trials of a sale. */
-export const mergeShards: typeof import('./levels/sale/trials/merge-shards.ts').mergeShards = async (...shards) =>
-  (await import('./levels/sale/trials/merge-shards.ts')).mergeShards(...shards);
+export const mergeShards: typeof import('./sale/trials/merge-shards.ts').mergeShards = async (...shards) =>
+  (await import('./sale/trials/merge-shards.ts')).mergeShards(...shards);
 
 export function thresholdNames(level: Level): readonly string[] {
   return [...verdictNames, ...figureNames, ...level.figures];

@@ -1,10 +1,10 @@
 /** The parts of the lab that only tests use from outside. */
-export { steadyNow } from './engine/generator/steady-clock.ts';
-export { runWithAllCharts, syntheticList } from './engine/testing/synthetic-run.ts';
-export { halveLog } from './levels/faults/index.ts';
-export { Generator } from './levels/sale/buyers/generator.ts';
-export { BrokerObserver } from './levels/sale/observers/broker-observer.ts';
-export { readEndOffsets, readToEnd } from './levels/checks/read-to-end.ts';
+export { steadyNow } from './run/generator/steady-clock.ts';
+export { runWithAllCharts, syntheticList } from './run/testing/synthetic-run.ts';
+export { halveLog } from './faults/index.ts';
+export { Generator } from './sale/buyers/generator.ts';
+export { BrokerObserver } from './sale/observers/broker-observer.ts';
+export { readEndOffsets, readToEnd } from './faults/checks/read-to-end.ts';
 export {
   dumpLog,
   type Experiment,
@@ -15,5 +15,5 @@ export {
   stoppedFollower,
   textReporter,
   tooSlow,
-} from './levels/scenarios/index.ts';
+} from './broker/scenarios/index.ts';
 export { renderReport } from './report/render-report.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { parseThreshold } from '../engine/plan/load-plan.ts';
-import type { Attempt, Run } from '../engine/run-folder/attempt.ts';
-import { NEVER_MS } from '../engine/statistics/numbers.ts';
-import { syntheticList, withLatency } from '../engine/testing/synthetic-run.ts';
+import { parseThreshold } from '../run/plan/load-plan.ts';
+import type { Attempt, Run } from '../run/run-folder/attempt.ts';
+import { NEVER_MS } from '../run/statistics/numbers.ts';
+import { syntheticList, withLatency } from '../run/testing/synthetic-run.ts';
 import { htmlLoadReport, htmlStudyReport } from './html.ts';
 import { loadResultOf } from './load/result.ts';
 

@@ -1,5 +1,5 @@
 /** A report as a page. Its first screen has the verdict and the main chart. */
-import type { RunSummary } from '../engine/statistics/summarize-run.ts';
+import type { RunSummary } from '../run/statistics/summarize-run.ts';
 import { intervalChart, labCharts } from './lab/charts.ts';
 import { type Comparison, comparisonReport } from './lab/compare-runs.ts';
 import { labReport } from './lab/sections.ts';

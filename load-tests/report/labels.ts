@@ -1,15 +1,15 @@
 /** Words and number formats that all reports share. */
-import { type FaultStep, parseDuration, parseFault } from '../engine/plan/fault-steps.ts';
-import { isSettingName } from '../engine/plan/matrix.ts';
-import { settingDefinitions, type SettingValue } from '../engine/plan/settings.ts';
-import type { Plan, PlannedCell } from '../engine/plan/plan.ts';
-import { simulatedText } from '../engine/plan/simulated-waiting.ts';
-import type { Run } from '../engine/run-folder/attempt.ts';
-import { FAN_STEPS } from '../engine/run-folder/rehearsal.ts';
-import type { CellOutcome, Figure } from '../engine/statistics/cell.ts';
-import { formatNumber, formatValue, plural, unitOf } from '../engine/statistics/numbers.ts';
+import { type FaultStep, parseDuration, parseFault } from '../run/plan/fault-steps.ts';
+import { isSettingName } from '../run/plan/matrix.ts';
+import { settingDefinitions, type SettingValue } from '../run/plan/settings.ts';
+import type { Plan, PlannedCell } from '../run/plan/plan.ts';
+import { simulatedText } from '../run/plan/simulated-waiting.ts';
+import type { Run } from '../run/run-folder/attempt.ts';
+import { FAN_STEPS } from '../run/run-folder/rehearsal.ts';
+import type { CellOutcome, Figure } from '../run/statistics/cell.ts';
+import { formatNumber, formatValue, plural, unitOf } from '../run/statistics/numbers.ts';
 
-export { formatMs, formatNumber, formatPercent, formatValue, plural } from '../engine/statistics/numbers.ts';
+export { formatMs, formatNumber, formatPercent, formatValue, plural } from '../run/statistics/numbers.ts';
 
 const figureLabels: Readonly<Record<string, string>> = {
   ...Object.fromEntries(

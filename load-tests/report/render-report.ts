@@ -1,5 +1,5 @@
-import { jsonLines, type StoredRun } from '../engine/run-folder/run-folder.ts';
-import { type RunSummary, summarizeRun, type SummaryOptions } from '../engine/statistics/summarize-run.ts';
+import { jsonLines, type StoredRun } from '../run/run-folder/run-folder.ts';
+import { type RunSummary, summarizeRun, type SummaryOptions } from '../run/statistics/summarize-run.ts';
 import { csvOfRows } from './csv.ts';
 import type { Comparison } from './lab/compare-runs.ts';
 import { cellRows, labReport } from './lab/sections.ts';

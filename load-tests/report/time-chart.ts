@@ -1,6 +1,6 @@
 /** A chart over the time of a test. Pointing at a moment shows its figures, which needs only CSS. */
 import * as Plot from '@observablehq/plot';
-import { sum } from '../engine/statistics/sum.ts';
+import { sum } from '../run/statistics/sum.ts';
 import { formatMs, formatNumber } from './labels.ts';
 import { html, type Markup } from './markup.ts';
 import { colour, figure, formatTick, glyph, glyphText, legend, lines, plot, WIDTH } from './plot.ts';

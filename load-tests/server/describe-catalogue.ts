@@ -1,17 +1,17 @@
-import { experiments as replays } from '../levels/scenarios/index.ts';
+import { experiments as replays } from '../broker/scenarios/index.ts';
 import type { LabCatalogue, LabExperiment, LabSetting } from '@seatlog/view-contracts';
-import { type ExperimentFile, listExperiments } from '../engine/plan/experiments.ts';
-import { parseMatrix } from '../engine/plan/matrix.ts';
+import { type ExperimentFile, listExperiments } from '../run/plan/experiments.ts';
+import { parseMatrix } from '../run/plan/matrix.ts';
 import {
   type LevelName,
   levels,
   type SettingDefinition,
   settingDefinitions,
   type SettingName,
-} from '../engine/plan/settings.ts';
+} from '../run/plan/settings.ts';
 import { levelOf, originOf } from '../lab.ts';
-import { namedFaultTraits } from '../levels/faults/index.ts';
-import { processFaults } from '../levels/sale/faults/sale-faults.ts';
+import { namedFaultTraits } from '../faults/index.ts';
+import { processFaults } from '../sale/faults/sale-faults.ts';
 import { faultLabel, settingText } from '../report/labels.ts';
 import { planLoad } from '../study/plan-load.ts';
 import { listStudies } from '../study/study-file.ts';

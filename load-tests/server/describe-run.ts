@@ -1,7 +1,7 @@
 import type { LabPlan, LabRun } from '@seatlog/view-contracts';
-import type { Plan } from '../engine/plan/plan.ts';
-import type { LabEvent } from '../engine/run-folder/events.ts';
-import type { RunFolder, RunState } from '../engine/run-folder/run-folder.ts';
+import type { Plan } from '../run/plan/plan.ts';
+import type { LabEvent } from '../run/run-folder/events.ts';
+import type { RunFolder, RunState } from '../run/run-folder/run-folder.ts';
 import { cellLabel } from '../report/labels.ts';
 import { errorOutputOf } from './run-launcher.ts';
 

@@ -3,8 +3,8 @@ import { folderOfSuite } from '@seatlog/local-stack/testing';
 import type { LabPlan } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { ControlServer } from './control-server.ts';
-import { findRun, listRuns } from '../engine/run-folder/run-folder.ts';
-import { activeRun } from '../engine/runner/machine-lock.ts';
+import { findRun, listRuns } from '../run/run-folder/run-folder.ts';
+import { activeRun } from '../run/runner/machine-lock.ts';
 import { addLabRoutes } from './lab-routes.ts';
 
 const directory = folderOfSuite();

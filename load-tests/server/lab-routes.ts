@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { ControlError } from './control-server.ts';
 import { renderReport } from '../report/render-report.ts';
-import { listRuns, type RunFolder } from '../engine/run-folder/run-folder.ts';
+import { listRuns, type RunFolder } from '../run/run-folder/run-folder.ts';
 import { describeCatalogue } from './describe-catalogue.ts';
 import { describePlan, describeRun } from './describe-run.ts';
 import { planRequest } from './plan-request.ts';

@@ -1,9 +1,9 @@
 /** Plans what the console asks for: a run of the lab, a study by its name, or a sale with the settings of a form. */
-import { commandLine } from '../engine/plan/command-line.ts';
-import { listExperiments } from '../engine/plan/experiments.ts';
-import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
-import type { Plan } from '../engine/plan/plan.ts';
-import { listText } from '../engine/plan/typed-lists.ts';
+import { commandLine } from '../run/plan/command-line.ts';
+import { listExperiments } from '../run/plan/experiments.ts';
+import { isSettingName, parseMatrix, unknownName } from '../run/plan/matrix.ts';
+import type { Plan } from '../run/plan/plan.ts';
+import { listText } from '../run/plan/typed-lists.ts';
 import { planRun } from '../lab.ts';
 import { type Entry, LOAD_OPTIONS, type OptionName } from '../study/load-options.ts';
 import { NO_STUDY, planStudy } from '../study/plan-study.ts';

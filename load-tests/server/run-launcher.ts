@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { programFile } from '@seatlog/local-stack';
 import { errorMessage } from '@seatlog/runtime';
 import { ControlError } from './control-server.ts';
-import type { Plan } from '../engine/plan/plan.ts';
-import { labDirectory, RunFolder, type RunState } from '../engine/run-folder/run-folder.ts';
-import { activeRun } from '../engine/runner/machine-lock.ts';
+import type { Plan } from '../run/plan/plan.ts';
+import { labDirectory, RunFolder, type RunState } from '../run/run-folder/run-folder.ts';
+import { activeRun } from '../run/runner/machine-lock.ts';
 
 const MAX_ERROR_LENGTH = 2000;
 

@@ -1,8 +1,8 @@
 import { CommandError, InputError, OperationError } from '@seatlog/runtime';
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { parseStages, parseThreshold, stagesText, thresholdText } from '../engine/plan/load-plan.ts';
-import { listText, splitList } from '../engine/plan/typed-lists.ts';
+import { parseStages, parseThreshold, stagesText, thresholdText } from '../run/plan/load-plan.ts';
+import { listText, splitList } from '../run/plan/typed-lists.ts';
 import { planRequest } from '../server/plan-request.ts';
 import { BUYER_OPTIONS, LOAD_OPTIONS, type OptionName, SHOP_OPTIONS } from './load-options.ts';
 import { settingValues, understood } from './option-values.ts';
@@ -10,7 +10,7 @@ import { planStudy } from './plan-study.ts';
 import { parseStudy } from './study-file.ts';
 
 // The fingerprint of each plan would start Git.
-vi.mock('../engine/machine/fingerprint.ts', () => ({ fingerprint: () => ({}) }));
+vi.mock('../run/machine/fingerprint.ts', () => ({ fingerprint: () => ({}) }));
 
 const plan = (text: string) => planStudy(parseStudy(text, 's.yaml'), { overrides: [], command: '' }).plan;
 /** The option is in line 3. */

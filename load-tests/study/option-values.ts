@@ -10,16 +10,16 @@ import {
   quoted,
   trimSpaces,
 } from '@seatlog/runtime';
-import { numberText, parseStages, parseThreshold, stagesText, thresholdText } from '../engine/plan/load-plan.ts';
-import { isSettingName } from '../engine/plan/matrix.ts';
+import { numberText, parseStages, parseThreshold, stagesText, thresholdText } from '../run/plan/load-plan.ts';
+import { isSettingName } from '../run/plan/matrix.ts';
 import {
   isValueOf,
   MAX_OFFERED_RATE,
   settingDefinitions,
   type SettingName,
   type SettingValue,
-} from '../engine/plan/settings.ts';
-import { refuseSpacedDigits, splitList } from '../engine/plan/typed-lists.ts';
+} from '../run/plan/settings.ts';
+import { refuseSpacedDigits, splitList } from '../run/plan/typed-lists.ts';
 import { settingText } from '../report/labels.ts';
 import { findsPace } from './combinations.ts';
 import { BUYER_OPTIONS, type Entry, LOAD_OPTIONS, type OptionName, SHARES, SHOP_OPTIONS } from './load-options.ts';

@@ -11,8 +11,8 @@ import {
   quoted,
 } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { type Curve, curveSchedule, curveSeconds } from '../engine/generator/arrival-schedule.ts';
-import { createPlan, type Origin } from '../engine/plan/create-plan.ts';
+import { type Curve, curveSchedule, curveSeconds } from '../run/generator/arrival-schedule.ts';
+import { createPlan, type Origin } from '../run/plan/create-plan.ts';
 import {
   type LoadPlan,
   MAX_LATE_START_MS,
@@ -22,13 +22,13 @@ import {
   parseThreshold,
   type Service,
   type Threshold,
-} from '../engine/plan/load-plan.ts';
-import { isSettingName, parseMatrix, unknownName } from '../engine/plan/matrix.ts';
-import type { Plan } from '../engine/plan/plan.ts';
-import type { Settings, SettingValue } from '../engine/plan/settings.ts';
-import { loadReaders } from '../engine/statistics/load-figures.ts';
+} from '../run/plan/load-plan.ts';
+import { isSettingName, parseMatrix, unknownName } from '../run/plan/matrix.ts';
+import type { Plan } from '../run/plan/plan.ts';
+import type { Settings, SettingValue } from '../run/plan/settings.ts';
+import { loadReaders } from '../run/statistics/load-figures.ts';
 import { thresholdNames } from '../lab.ts';
-import { ticketingLevel } from '../levels/sale/ticketing-level.ts';
+import { ticketingLevel } from '../sale/ticketing-level.ts';
 import { LOAD_FIGURES } from '../report/load/test-result.ts';
 import { checkCombination, findsPace, hasFans } from './combinations.ts';
 import { drivenLevel, drivenPlanOf } from './plan-service.ts';

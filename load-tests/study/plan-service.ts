@@ -2,11 +2,11 @@
 import { statSync } from 'node:fs';
 import { CommandError, OperationError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { type LoadPlan, type Service, SET_UP } from '../engine/plan/load-plan.ts';
-import type { Settings } from '../engine/plan/settings.ts';
-import type { Level } from '../engine/runner/subject.ts';
-import { namedFaultTraits } from '../levels/faults/index.ts';
-import { saleFaults } from '../levels/sale/faults/sale-faults.ts';
+import { type LoadPlan, type Service, SET_UP } from '../run/plan/load-plan.ts';
+import type { Settings } from '../run/plan/settings.ts';
+import type { Level } from '../run/runner/subject.ts';
+import { namedFaultTraits } from '../faults/index.ts';
+import { saleFaults } from '../sale/faults/sale-faults.ts';
 import { merged, optionsOf } from './entries.ts';
 import type { LoadOptions } from './load-options.ts';
 import type { Question, Study } from './study-file.ts';

@@ -2,9 +2,9 @@
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { CommandError, InputError, OperationError } from '@seatlog/runtime';
-import type { Plan } from '../engine/plan/plan.ts';
-import { callerPath } from '../engine/run-folder/run-folder.ts';
-import { sum } from '../engine/statistics/sum.ts';
+import type { Plan } from '../run/plan/plan.ts';
+import { callerPath } from '../run/run-folder/run-folder.ts';
+import { sum } from '../run/statistics/sum.ts';
 import { originOf, SEED_RANGE } from '../lab.ts';
 import { merged, notOverridden, optionsOf } from './entries.ts';
 import { type Entry, type LoadOptions, RUN_OPTIONS } from './load-options.ts';

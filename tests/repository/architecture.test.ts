@@ -149,7 +149,7 @@ describe('pure libraries', () => {
     ['unseeded randomness', 'export const dice = Math.random();\n', 'no-restricted-properties'],
   ];
   const pureLibraries = [
-    'load-tests/levels/history',
+    'load-tests/broker/history',
     'libs/kafka/client',
     'libs/kafka/protocol',
     'libs/broker/commit-log',

@@ -12,7 +12,7 @@ const SAFE_AT_RUN_TIME = ["'--heap-growing-percent=30'", "'--no-flush-bytecode'"
 const read = (file: string): string => readFileSync(join(repositoryRoot, file), 'utf8');
 
 it('changes only those flags of V8 in a running process that cannot abort it', () => {
-  const files = globSync(['apps/*/src/**/*.ts', 'libs/*/*/src/**/*.ts', 'load-tests/{engine,levels}/**/*.ts'], {
+  const files = globSync(['apps/*/src/**/*.ts', 'libs/*/*/src/**/*.ts', 'load-tests/{run,sale,broker,faults}/**/*.ts'], {
     cwd: repositoryRoot,
   });
   const flags = files.flatMap((file) => read(file).match(/(?<=setFlagsFromString\()[^)]+/g) ?? []);

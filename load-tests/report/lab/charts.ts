@@ -1,8 +1,8 @@
 /** The charts of the lab. */
 import * as Plot from '@observablehq/plot';
-import type { Attempt } from '../../engine/run-folder/attempt.ts';
-import type { Cell } from '../../engine/statistics/cell.ts';
-import type { RunSummary } from '../../engine/statistics/summarize-run.ts';
+import type { Attempt } from '../../run/run-folder/attempt.ts';
+import type { Cell } from '../../run/statistics/cell.ts';
+import type { RunSummary } from '../../run/statistics/summarize-run.ts';
 import { capitalize, cellLabel, faultLabel, figureLabel, formatMs, formatNumber, formatValue } from '../labels.ts';
 import { html, type Markup } from '../markup.ts';
 import { colour, figure, plot } from '../plot.ts';

@@ -1,12 +1,12 @@
 /** Compares the cells of two runs that have the same settings. Pure. */
 import { CommandError } from '@seatlog/runtime';
 import { differenceOf, differs } from '@seatlog/view-contracts/noise';
-import { hasWaiting } from '../../engine/plan/simulated-waiting.ts';
-import type { Run } from '../../engine/run-folder/attempt.ts';
-import { isLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
-import type { Cell, Figure } from '../../engine/statistics/cell.ts';
-import { MIN_ROUNDS } from '../../engine/statistics/difference.ts';
-import { type RunSummary, summarizeRun } from '../../engine/statistics/summarize-run.ts';
+import { hasWaiting } from '../../run/plan/simulated-waiting.ts';
+import type { Run } from '../../run/run-folder/attempt.ts';
+import { isLatency, isSpeed } from '../../run/statistics/attempt-figures.ts';
+import type { Cell, Figure } from '../../run/statistics/cell.ts';
+import { MIN_ROUNDS } from '../../run/statistics/difference.ts';
+import { type RunSummary, summarizeRun } from '../../run/statistics/summarize-run.ts';
 import {
   capitalize,
   cellLabel,

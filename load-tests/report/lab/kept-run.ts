@@ -1,9 +1,9 @@
 /** A kept run is a small copy of a run, next to the page that shows its figures. Pure. */
 import { CommandError } from '@seatlog/runtime';
-import { planFile } from '../../engine/plan/plan.ts';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { figureOf } from '../../engine/statistics/attempt-figures.ts';
-import { type RunSummary, summarizeRun } from '../../engine/statistics/summarize-run.ts';
+import { planFile } from '../../run/plan/plan.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import { figureOf } from '../../run/statistics/attempt-figures.ts';
+import { type RunSummary, summarizeRun } from '../../run/statistics/summarize-run.ts';
 import { plural, simulatedIn } from '../labels.ts';
 import { markdownBullets, markdownCode, markdownTable, markdownText, paragraphs } from '../text.ts';
 import { damageAndFigureTable } from './sections.ts';

@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { summarizeRun } from '../../engine/statistics/summarize-run.ts';
-import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../../engine/testing/synthetic-run.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import { summarizeRun } from '../../run/statistics/summarize-run.ts';
+import { disturbed, outcome, runWithAllCharts, syntheticRun, withLatency } from '../../run/testing/synthetic-run.ts';
 import { htmlLabReport } from '../html.ts';
 import { compareStudies } from '../load/study-gate.ts';
 import { renderComparison, renderReport, terminalReport } from '../render-report.ts';

@@ -1,12 +1,12 @@
 /** The report of a run of the lab, and its tables. Pure. */
-import { isSettingName } from '../../engine/plan/matrix.ts';
-import { settingDefinitions } from '../../engine/plan/settings.ts';
-import { ExitCode, exitCodeOf } from '../../engine/runner/exit-code.ts';
-import { isSpeed } from '../../engine/statistics/attempt-figures.ts';
-import type { Cell } from '../../engine/statistics/cell.ts';
-import { median } from '../../engine/statistics/median.ts';
-import type { RunSummary } from '../../engine/statistics/summarize-run.ts';
-import { type VerdictName, verdictNames } from '../../engine/verdict.ts';
+import { isSettingName } from '../../run/plan/matrix.ts';
+import { settingDefinitions } from '../../run/plan/settings.ts';
+import { ExitCode, exitCodeOf } from '../../run/runner/exit-code.ts';
+import { isSpeed } from '../../run/statistics/attempt-figures.ts';
+import type { Cell } from '../../run/statistics/cell.ts';
+import { median } from '../../run/statistics/median.ts';
+import type { RunSummary } from '../../run/statistics/summarize-run.ts';
+import { type VerdictName, verdictNames } from '../../run/verdict.ts';
 import {
   figureLabel,
   formatComparison,

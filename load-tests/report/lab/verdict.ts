@@ -1,12 +1,12 @@
 /** States the results of a run of the lab in words. */
-import { isSettingName } from '../../engine/plan/matrix.ts';
-import { settingDefinitions } from '../../engine/plan/settings.ts';
-import { hasLatency, isLatency, isSpeed } from '../../engine/statistics/attempt-figures.ts';
-import type { Cell, GradeName } from '../../engine/statistics/cell.ts';
-import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../../engine/statistics/difference.ts';
-import { sum } from '../../engine/statistics/sum.ts';
-import { missedThresholds, type RunSummary } from '../../engine/statistics/summarize-run.ts';
-import type { VerdictName } from '../../engine/verdict.ts';
+import { isSettingName } from '../../run/plan/matrix.ts';
+import { settingDefinitions } from '../../run/plan/settings.ts';
+import { hasLatency, isLatency, isSpeed } from '../../run/statistics/attempt-figures.ts';
+import type { Cell, GradeName } from '../../run/statistics/cell.ts';
+import { distanceFromOne, MIN_ROUNDS, undetectedFailureRate } from '../../run/statistics/difference.ts';
+import { sum } from '../../run/statistics/sum.ts';
+import { missedThresholds, type RunSummary } from '../../run/statistics/summarize-run.ts';
+import type { VerdictName } from '../../run/verdict.ts';
 import {
   capitalize,
   cellLabel,

@@ -1,6 +1,6 @@
 /** One figure of each value of a list, beside its limit. */
 import * as Plot from '@observablehq/plot';
-import { isNever } from '../../engine/statistics/numbers.ts';
+import { isNever } from '../../run/statistics/numbers.ts';
 import { capitalize, saleLabel } from '../labels.ts';
 import { type Content, html } from '../markup.ts';
 import { colour, figure, plot } from '../plot.ts';

@@ -1,8 +1,8 @@
 /** The charts of a load test. */
 import * as Plot from '@observablehq/plot';
-import type { ThresholdResult } from '../../engine/run-folder/attempt.ts';
-import { NEVER_MS } from '../../engine/statistics/numbers.ts';
-import { sum } from '../../engine/statistics/sum.ts';
+import type { ThresholdResult } from '../../run/run-folder/attempt.ts';
+import { NEVER_MS } from '../../run/statistics/numbers.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { formatMs, formatValue } from '../labels.ts';
 import { type Content, html, section } from '../markup.ts';
 import { colour, figure, panels, plot } from '../plot.ts';

@@ -1,13 +1,13 @@
 /** A load test with a list, such as `--partitions 1,2,4`, has one row for each value. Pure. */
 import { MIN_SAMPLES } from '@seatlog/view-contracts/noise';
-import type { PlannedCell } from '../../engine/plan/plan.ts';
-import type { Run, ThresholdResult } from '../../engine/run-folder/attempt.ts';
-import type { BuyerCounts } from '../../engine/run-folder/sale-facts.ts';
-import { compareValues } from '../../engine/statistics/compare-values.ts';
-import { mainAttempt } from '../../engine/statistics/load-figures.ts';
-import { median } from '../../engine/statistics/median.ts';
-import { isNever } from '../../engine/statistics/numbers.ts';
-import { sum } from '../../engine/statistics/sum.ts';
+import type { PlannedCell } from '../../run/plan/plan.ts';
+import type { Run, ThresholdResult } from '../../run/run-folder/attempt.ts';
+import type { BuyerCounts } from '../../run/run-folder/sale-facts.ts';
+import { compareValues } from '../../run/statistics/compare-values.ts';
+import { mainAttempt } from '../../run/statistics/load-figures.ts';
+import { median } from '../../run/statistics/median.ts';
+import { isNever } from '../../run/statistics/numbers.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { flagsOf, type TestResult } from './test-result.ts';
 import { listOfValues, valueLabel } from './value-label.ts';
 

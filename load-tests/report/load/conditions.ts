@@ -1,10 +1,10 @@
 /** Says under which conditions a test ran, and which of them disturbed it. Pure. */
-import type { LoadPlan } from '../../engine/plan/load-plan.ts';
-import type { Plan } from '../../engine/plan/plan.ts';
-import type { Settings } from '../../engine/plan/settings.ts';
-import { MAX_OTHERS_SHARE, machineSigns } from '../../engine/machine/noise-signs.ts';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { limitOf } from '../../engine/statistics/load-figures.ts';
+import type { LoadPlan } from '../../run/plan/load-plan.ts';
+import type { Plan } from '../../run/plan/plan.ts';
+import type { Settings } from '../../run/plan/settings.ts';
+import { MAX_OTHERS_SHARE, machineSigns } from '../../run/machine/noise-signs.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import { limitOf } from '../../run/statistics/load-figures.ts';
 import {
   capitalize,
   describeMachine,

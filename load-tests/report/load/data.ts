@@ -1,6 +1,6 @@
 /** The result of a load test for other programs: JSON, CSV, and the XML that CI servers read. */
 import { terminalText } from '@seatlog/runtime';
-import { sum } from '../../engine/statistics/sum.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import type { LoadResult } from './result.ts';
 import type { TestResult } from './test-result.ts';
 import { thresholdText } from './verdict.ts';

@@ -1,5 +1,5 @@
 /** Finds the limit that has decided a question, for its headline and its first chart. Pure. */
-import type { ThresholdResult } from '../../engine/run-folder/attempt.ts';
+import type { ThresholdResult } from '../../run/run-folder/attempt.ts';
 
 const DAMAGE = ['oversold', 'lost'];
 

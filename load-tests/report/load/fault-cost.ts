@@ -1,6 +1,6 @@
 /** Tells the pauses that a fault has cost from those that the sale would have had anyway. Pure. */
-import type { Attempt } from '../../engine/run-folder/attempt.ts';
-import type { FaultSpan, SaleEvent } from '../../engine/run-folder/sale-facts.ts';
+import type { Attempt } from '../../run/run-folder/attempt.ts';
+import type { FaultSpan, SaleEvent } from '../../run/run-folder/sale-facts.ts';
 import { formatMs } from '../labels.ts';
 
 type Span = Pick<SaleEvent, 'fromMs' | 'toMs'>;

@@ -1,12 +1,12 @@
 /** `seatlog load compare`: decides whether a later load test is worse than an earlier one. Pure. */
 import { CommandError } from '@seatlog/runtime';
 import { CONFIDENCE, DEFAULT_TOLERANCE, MIN_SAMPLES, worstAllowed } from '@seatlog/view-contracts/noise';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { FAN_STEPS } from '../../engine/run-folder/rehearsal.ts';
-import { ExitCode } from '../../engine/runner/exit-code.ts';
-import { changesBetween, isComplete, kindOf } from '../../engine/statistics/compare-values.ts';
-import { judgeThresholds, limitsOf, stageFigure } from '../../engine/statistics/load-figures.ts';
-import { isNever } from '../../engine/statistics/numbers.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import { FAN_STEPS } from '../../run/run-folder/rehearsal.ts';
+import { ExitCode } from '../../run/runner/exit-code.ts';
+import { changesBetween, isComplete, kindOf } from '../../run/statistics/compare-values.ts';
+import { judgeThresholds, limitsOf, stageFigure } from '../../run/statistics/load-figures.ts';
+import { isNever } from '../../run/statistics/numbers.ts';
 import {
   formatInterval,
   formatNumber,

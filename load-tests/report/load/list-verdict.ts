@@ -3,8 +3,8 @@
  * question knows whether it asks for a success or for a failure. Pure.
  */
 import { CONFIDENCE } from '@seatlog/view-contracts/noise';
-import type { Run } from '../../engine/run-folder/attempt.ts';
-import { type LoadOutcome, outcomeOfRun, outcomeOfValue } from '../../engine/statistics/load-figures.ts';
+import type { Run } from '../../run/run-folder/attempt.ts';
+import { type LoadOutcome, outcomeOfRun, outcomeOfValue } from '../../run/statistics/load-figures.ts';
 import {
   capitalize,
   faultLabel,

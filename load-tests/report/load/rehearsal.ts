@@ -6,10 +6,10 @@ import {
   type PaceStep,
   QUEUE_LIMITS,
   type Rehearsal,
-} from '../../engine/run-folder/rehearsal.ts';
-import { MIN_FANS, MIN_ORDERS } from '../../engine/statistics/fan-cpu.ts';
-import { duration } from '../../engine/statistics/numbers.ts';
-import { sum } from '../../engine/statistics/sum.ts';
+} from '../../run/run-folder/rehearsal.ts';
+import { MIN_FANS, MIN_ORDERS } from '../../run/statistics/fan-cpu.ts';
+import { duration } from '../../run/statistics/numbers.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { capitalize, formatNumber, formatPercent, optional, plural } from '../labels.ts';
 import type { Section } from '../report.ts';
 import type { Fact } from './sections.ts';

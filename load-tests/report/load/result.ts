@@ -2,9 +2,9 @@
  * The result of `seatlog load`. Every format renders this object and nothing else, so they all show the same numbers.
  * It is also the JSON, which docs/reference/load-tests.md describes. Pure.
  */
-import type { Run } from '../../engine/run-folder/attempt.ts';
-import { ExitCode, loadExitCode } from '../../engine/runner/exit-code.ts';
-import { mainAttempt, outcomeOfRun } from '../../engine/statistics/load-figures.ts';
+import type { Run } from '../../run/run-folder/attempt.ts';
+import { ExitCode, loadExitCode } from '../../run/runner/exit-code.ts';
+import { mainAttempt, outcomeOfRun } from '../../run/statistics/load-figures.ts';
 import type { Report } from '../report.ts';
 import { type Comparison, comparisonOf, listConditions } from './comparison.ts';
 import { disturbancesOfAll } from './conditions.ts';

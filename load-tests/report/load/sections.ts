@@ -1,5 +1,5 @@
 /** The report of a load test, and its tables in their order. Pure. */
-import type { BuyerCounts, Times } from '../../engine/run-folder/sale-facts.ts';
+import type { BuyerCounts, Times } from '../../run/run-folder/sale-facts.ts';
 import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
 import { hasRows, type Report, type Section, type Table } from '../report.ts';
 import { rowOf, shownTest, type ValueRow } from './comparison.ts';

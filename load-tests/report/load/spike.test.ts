@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { parseThreshold } from '../../engine/plan/load-plan.ts';
-import { defaultSettings } from '../../engine/plan/settings.ts';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import { outcome, syntheticRun } from '../../engine/testing/synthetic-run.ts';
-import { defaultLimits } from '../../levels/sale/verdict/default-limits.ts';
+import { parseThreshold } from '../../run/plan/load-plan.ts';
+import { defaultSettings } from '../../run/plan/settings.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import { outcome, syntheticRun } from '../../run/testing/synthetic-run.ts';
+import { defaultLimits } from '../../sale/verdict/default-limits.ts';
 import { mainCharts } from './charts.ts';
 import { loadResultOf, markOf } from './result.ts';
 import { loadReport } from './sections.ts';

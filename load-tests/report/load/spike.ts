@@ -1,7 +1,7 @@
 /** The sentences, figures, table and chart that only the report of a spike has. Pure. */
-import type { Spike } from '../../engine/run-folder/sale-facts.ts';
-import { duration } from '../../engine/statistics/numbers.ts';
-import { sum } from '../../engine/statistics/sum.ts';
+import type { Spike } from '../../run/run-folder/sale-facts.ts';
+import { duration } from '../../run/statistics/numbers.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { formatNumber, plural } from '../labels.ts';
 import type { Content } from '../markup.ts';
 import type { Section } from '../report.ts';

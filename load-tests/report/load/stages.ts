@@ -1,6 +1,6 @@
 /** The way of an order as two waterfalls: each bar begins where the one above it ends. */
 import type { OrderStage } from '@seatlog/contracts';
-import { sum } from '../../engine/statistics/sum.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { formatMs } from '../labels.ts';
 import type { Table } from '../report.ts';
 

@@ -1,6 +1,6 @@
 /** A study for a terminal, and as Markdown, CSV and JUnit XML. Each composes the format of its questions. */
 import { terminalLines, terminalText } from '@seatlog/runtime';
-import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
+import type { StoredRun } from '../../run/run-folder/run-folder.ts';
 import {
   markdownBullets,
   markdownCode,

@@ -1,9 +1,9 @@
 /** `seatlog load compare` for lists, matrices and studies: compares each value of each question with its namesake. Pure. */
 import { CommandError, terminalText } from '@seatlog/runtime';
-import type { Run } from '../../engine/run-folder/attempt.ts';
-import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
-import { ExitCode, worstExitCode } from '../../engine/runner/exit-code.ts';
-import { isComplete } from '../../engine/statistics/compare-values.ts';
+import type { Run } from '../../run/run-folder/attempt.ts';
+import type { StoredRun } from '../../run/run-folder/run-folder.ts';
+import { ExitCode, worstExitCode } from '../../run/runner/exit-code.ts';
+import { isComplete } from '../../run/statistics/compare-values.ts';
 import { paragraphs, verdictText } from '../text.ts';
 import { compareLoads, type LoadComparison, markOf, terminalLoadComparison } from './gate.ts';
 import { flagsOf } from './test-result.ts';

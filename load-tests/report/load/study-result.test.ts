@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Attempt, Run } from '../../engine/run-folder/attempt.ts';
-import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
-import { disturbed, syntheticList } from '../../engine/testing/synthetic-run.ts';
+import type { Attempt, Run } from '../../run/run-folder/attempt.ts';
+import type { StoredRun } from '../../run/run-folder/run-folder.ts';
+import { disturbed, syntheticList } from '../../run/testing/synthetic-run.ts';
 import { renderReport, terminalReport } from '../render-report.ts';
 import { studyJunit } from './study-formats.ts';
 import { studyResultOf } from './study-result.ts';

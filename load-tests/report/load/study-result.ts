@@ -1,8 +1,8 @@
 /** The result of a study with several questions. Every format renders this object and nothing else. Pure. */
-import type { Run } from '../../engine/run-folder/attempt.ts';
-import type { StoredRun } from '../../engine/run-folder/run-folder.ts';
-import { ExitCode, worstExitCode } from '../../engine/runner/exit-code.ts';
-import type { LoadOutcome } from '../../engine/statistics/load-figures.ts';
+import type { Run } from '../../run/run-folder/attempt.ts';
+import type { StoredRun } from '../../run/run-folder/run-folder.ts';
+import { ExitCode, worstExitCode } from '../../run/runner/exit-code.ts';
+import type { LoadOutcome } from '../../run/statistics/load-figures.ts';
 import { listOf } from '../labels.ts';
 import type { Report } from '../report.ts';
 import { labelOf } from './comparison.ts';

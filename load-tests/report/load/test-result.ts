@@ -1,8 +1,8 @@
 /** The result of one test, from the record of its attempt. What an earlier release did not record stays empty. Pure. */
 import type { OrderStage } from '@seatlog/contracts';
-import type { LoadPlan } from '../../engine/plan/load-plan.ts';
-import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
-import { defaultSettings } from '../../engine/plan/settings.ts';
+import type { LoadPlan } from '../../run/plan/load-plan.ts';
+import type { Plan, PlannedCell } from '../../run/plan/plan.ts';
+import { defaultSettings } from '../../run/plan/settings.ts';
 import type {
   Attempt,
   ConfirmationPoint,
@@ -10,8 +10,8 @@ import type {
   LimitStep,
   SeriesPoint,
   ThresholdResult,
-} from '../../engine/run-folder/attempt.ts';
-import { FAN_FIGURES, type Rehearsal } from '../../engine/run-folder/rehearsal.ts';
+} from '../../run/run-folder/attempt.ts';
+import { FAN_FIGURES, type Rehearsal } from '../../run/run-folder/rehearsal.ts';
 import {
   type BuyerCounts,
   type FaultSpan,
@@ -19,8 +19,8 @@ import {
   type SaleEvent,
   type Spike,
   SPIKE_FIGURES,
-} from '../../engine/run-folder/sale-facts.ts';
-import { failedTrial } from '../../engine/runner/measure-trial.ts';
+} from '../../run/run-folder/sale-facts.ts';
+import { failedTrial } from '../../run/runner/measure-trial.ts';
 import {
   hasFigures,
   judgeThresholds,
@@ -29,8 +29,8 @@ import {
   type LoadOutcome,
   outcomeOf,
   valueOf,
-} from '../../engine/statistics/load-figures.ts';
-import { sum } from '../../engine/statistics/sum.ts';
+} from '../../run/statistics/load-figures.ts';
+import { sum } from '../../run/statistics/sum.ts';
 import { faultLabel, plural, settingText } from '../labels.ts';
 import { conditionsOf, disturbancesOf } from './conditions.ts';
 import { stepsOf } from './fault-cost.ts';

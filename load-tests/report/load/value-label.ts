@@ -1,6 +1,6 @@
 /** The values of a list in words, which can follow "with" or begin a sentence. Pure. */
-import type { Plan, PlannedCell } from '../../engine/plan/plan.ts';
-import type { Settings } from '../../engine/plan/settings.ts';
+import type { Plan, PlannedCell } from '../../run/plan/plan.ts';
+import type { Settings } from '../../run/plan/settings.ts';
 import { formatMs, listOf, plural, settingText } from '../labels.ts';
 
 function wordsOf(settings: Settings): Readonly<Record<string, string>> {

@@ -2,8 +2,8 @@
  * The first sentences of a report. A sentence gives a count, or compares a figure with a limit that it names. It names
  * no cause and predicts nothing. Pure.
  */
-import type { Attempt, ThresholdResult } from '../../engine/run-folder/attempt.ts';
-import { hasFigures, limitOf } from '../../engine/statistics/load-figures.ts';
+import type { Attempt, ThresholdResult } from '../../run/run-folder/attempt.ts';
+import { hasFigures, limitOf } from '../../run/statistics/load-figures.ts';
 import { faultLabel, formatNumber, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { faultCosts, otherPauses } from './fault-cost.ts';
 import { foundPaceSentences, rehearsalSentences } from './rehearsal.ts';

@@ -7,11 +7,11 @@ import { isCheckout, repositoryRoot } from './repository.ts';
 const SOURCES: Readonly<Record<string, string>> = {
   seatlog: 'apps/cli/src/main.ts',
   broker: 'apps/broker/src/main.ts',
-  'lab-producers': 'load-tests/levels/broker/generator-main.ts',
-  'lab-consumers': 'load-tests/levels/broker/consumers-main.ts',
-  'lab-buyers': 'load-tests/levels/sale/buyers/generator-main.ts',
-  'faulty-writer': 'load-tests/levels/derived-topics/faulty-writer.ts',
-  'skip-checksums': 'load-tests/levels/storage/skip-checksums.ts',
+  'lab-producers': 'load-tests/broker/produce/generator-main.ts',
+  'lab-consumers': 'load-tests/broker/produce/consumers-main.ts',
+  'lab-buyers': 'load-tests/sale/buyers/generator-main.ts',
+  'faulty-writer': 'load-tests/broker/derived-topics/faulty-writer.ts',
+  'skip-checksums': 'load-tests/broker/storage/skip-checksums.ts',
 };
 
 /** They run as a process or are preloaded into one. The package has a bundle of each, and of each service. */

@@ -1,4 +1,0 @@
-import { serveObject } from '../../engine/generator/remote-object.ts';
-import { RecordGenerator } from './generator.ts';
-
-serveObject((emit) => new RecordGenerator(emit));
