@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import type { RunningStack } from '@seatlog/ticketing-stack';
@@ -31,15 +31,6 @@ describe('a copy of the project', () => {
     cpSync(original, copy, { recursive: true });
     expect(demoFolders(join(original, '.data'))).toContain(join(original, path));
     expect(demoFolders(join(copy, '.data')).filter((folder) => !folder.startsWith(copy))).toEqual([]);
-  });
-
-  it('does not find one that release 0.12.0 has started', () => {
-    const [original, copy] = [join(folderOfTest(), '.data'), join(folderOfTest(), '.data')];
-    mkdirSync(original);
-    writeFileSync(join(original, 'latest-demo'), join(original, 'own'));
-    cpSync(original, copy, { recursive: true });
-    expect(demoFolders(original)).toContain(join(original, 'own'));
-    expect(demoFolders(copy)).not.toContain(join(original, 'own'));
   });
 });
 

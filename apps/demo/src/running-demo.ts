@@ -24,9 +24,7 @@ function latestDemoOf(parent: string): string[] {
   if (!existsSync(file)) return [];
   const folder = resolve(parent, readFileSync(file, 'utf8'));
   if (folderIdOf(dirname(folder)) === folderIdOf(parent)) return [folder];
-  // Releases up to 0.12.0 left no mark, and stored an absolute path also for a demo in their own `.data`.
-  const isCopy = isMarkedCopy(parent) ?? existsSync(join(dirname(folder), LATEST_DEMO));
-  return isCopy ? [] : [folder];
+  return isMarkedCopy(parent) === true ? [] : [folder];
 }
 
 export interface RunningDemo {

@@ -1,9 +1,9 @@
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { markFolder, refuseLinksOfCopy } from './folder-identity.ts';
 import { isLock, lockHolder, tryLock } from './folder-lock.ts';
-import { endOrphans, hasOwnProcesses, runningProcess } from './process-file.ts';
+import { endOrphans, runningProcess } from './process-file.ts';
 import { startSleeper } from './testing/sleeper.ts';
 import { folderOfTest } from './testing.ts';
 
@@ -23,24 +23,19 @@ describe('a copy of a folder that is in use', () => {
     expect(isLock(tryLock(join(copyOf(`${original}-renamed`, original), 'lock')))).toBe(true);
   });
 
-  it.each(['this release', ...(process.platform === 'linux' ? ['0.12.0'] : [])])(
-    'does not have its processes, if %s has started them',
-    async (release) => {
-      const original = join(folderOfTest(), 'data');
-      mkdirSync(original);
-      const child = await startSleeper(original);
-      onTestFinished(() => void child.stop());
-      const file = join(original, 'processes/sleeper.json');
-      if (release === '0.12.0') writeFileSync(file, readFileSync(file, 'utf8').replace(/,"folder":"[^"]+"/, ''));
-      const renamed = `${original}-renamed`;
-      renameSync(original, renamed);
-      const copy = copyOf(renamed, original);
-      expect([hasOwnProcesses(copy), hasOwnProcesses(renamed)]).toEqual([false, true]);
-      expect(runningProcess(copy, 'sleeper')).toBeUndefined();
-      expect(await endOrphans(copy)).toEqual([]);
-      expect(await endOrphans(renamed)).toEqual(['sleeper']);
-    },
-  );
+  it('does not have its processes', async () => {
+    const original = join(folderOfTest(), 'data');
+    mkdirSync(original);
+    const child = await startSleeper(original);
+    onTestFinished(() => void child.stop());
+    const renamed = `${original}-renamed`;
+    renameSync(original, renamed);
+    const copy = copyOf(renamed, original);
+    expect(runningProcess(renamed, 'sleeper')).toBeDefined();
+    expect(runningProcess(copy, 'sleeper')).toBeUndefined();
+    expect(await endOrphans(copy)).toEqual([]);
+    expect(await endOrphans(renamed)).toEqual(['sleeper']);
+  });
 
   it.runIf(process.platform === 'linux')(
     'ends its processes if the original is gone, as after a move to another disk',

@@ -19,9 +19,9 @@ export function folderIdOf(folder: string): string | undefined {
 }
 
 /** Returns whether a process has one of these working directories. Undefined if the system does not say, as on macOS. */
-export function worksIn(pid: number, folders: readonly string[]): boolean | undefined {
+export function worksIn(pid: number, folder: string): boolean | undefined {
   const id = folderIdOf(`/proc/${pid}/cwd`);
-  return id === undefined ? undefined : folders.some((folder) => folderIdOf(folder) === id);
+  return id === undefined ? undefined : folderIdOf(folder) === id;
 }
 
 /** Returns whether the working directory of a process has been deleted, as when its folder was moved to another disk. */

@@ -12,7 +12,7 @@ import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts
 interface Owner extends ProcessIdentity {
   /** Distinguishes several locks of the same process. */
   readonly token: string;
-  /** Id of the folder in which the lock was taken. Releases up to 0.12.0 did not store it. */
+  /** Id of the folder in which the lock was taken. */
   readonly folder: string | undefined;
 }
 
@@ -51,7 +51,7 @@ export function lockHolder(file: string): number | null {
 }
 
 function holds(owner: Owner, file: string): boolean {
-  return isAlive(owner) && (owner.folder === undefined || owner.folder === folderIdOf(dirname(file)));
+  return isAlive(owner) && owner.folder === folderIdOf(dirname(file));
 }
 
 const POLL_INTERVAL_MS = 50;

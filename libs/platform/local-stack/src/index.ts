@@ -18,7 +18,7 @@ export { CommandProcess } from './command-process.ts';
 export { isLock, lockHolder, tryLock, type FolderLock } from './folder-lock.ts';
 export { folderIdOf, isMarkedCopy, markFolder, refuseLinksOfCopy } from './folder-identity.ts';
 export { secretFile, storedSecret } from './stored-secret.ts';
-export { endOrphans, hasOwnProcesses, runningProcess } from './process-file.ts';
+export { endOrphans, runningProcess } from './process-file.ts';
 export { endProcess } from './end-process.ts';
 export { announceRestart, overridesOf, type ProgramOverride, setOverrides } from './overrides.ts';
 export { claimPort, freePort } from './free-port.ts';

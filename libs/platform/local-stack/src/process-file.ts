@@ -5,14 +5,14 @@
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { folderIdOf, hasLostItsFolder, worksIn } from './folder-identity.ts';
+import { folderIdOf, hasLostItsFolder } from './folder-identity.ts';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 import { endProcess } from './end-process.ts';
 
 interface ProcessRecord extends ProcessIdentity {
   readonly stopSignal: NodeJS.Signals;
-  /** Id of the data directory. Releases up to 0.12.0 did not store it. */
-  readonly folder?: string | undefined;
+  /** Id of the data directory. */
+  readonly folder: string | undefined;
 }
 
 const folderOf = (dataDirectory: string): string => join(dataDirectory, 'processes');
@@ -42,22 +42,7 @@ export function removeProcessRecord(dataDirectory: string, name: string, pid: nu
 /** Returns the process with this name, if it is running. */
 export function runningProcess(dataDirectory: string, name: string): ProcessIdentity | undefined {
   const record = readRecord(fileOf(dataDirectory, name));
-  return record !== undefined && isAlive(record) && belongsTo(dataDirectory, name, record) ? record : undefined;
-}
-
-/** Returns whether processes of these files are running, and all of them on this directory. */
-export function hasOwnProcesses(dataDirectory: string): boolean {
-  const running = filesOf(dataDirectory).flatMap((file) => {
-    const record = readRecord(join(folderOf(dataDirectory), file));
-    return record !== undefined && isAlive(record) ? [{ name: basename(file, '.json'), record }] : [];
-  });
-  return running.length > 0 && running.every(({ name, record }) => belongsTo(dataDirectory, name, record));
-}
-
-function belongsTo(dataDirectory: string, name: string, { pid, folder }: ProcessRecord): boolean {
-  if (folder !== undefined) return folder === folderIdOf(dataDirectory);
-  // PostgreSQL and Redis work in the folders with their names.
-  return worksIn(pid, [dataDirectory, join(dataDirectory, name)]) ?? true;
+  return record !== undefined && isAlive(record) && record.folder === folderIdOf(dataDirectory) ? record : undefined;
 }
 
 function filesOf(dataDirectory: string): readonly string[] {
@@ -98,7 +83,7 @@ export async function endOrphans(dataDirectory: string, only?: string): Promise<
         const wasRunning =
           record !== undefined &&
           isAlive(record) &&
-          (belongsTo(dataDirectory, name, record) || hasLostItsFolder(record.pid));
+          (record.folder === folderIdOf(dataDirectory) || hasLostItsFolder(record.pid));
         if (wasRunning) await endProcess(record, record.stopSignal);
         rmSync(path, { force: true });
         return wasRunning ? [name] : [];

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { identityOf, isAlive, type ProcessIdentity } from './process-identity.ts';
 
-it('recognises a process through `ps` from another time zone, and by the local time of release 0.4.0', () => {
+it('recognises a process through `ps` from another time zone', () => {
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
   onTestFinished(() => {
     platform.mockRestore();
@@ -14,6 +14,5 @@ it('recognises a process through `ps` from another time zone, and by the local t
   const localTime = execFileSync('ps', ['-o', 'lstart=', '-p', String(process.pid)], { encoding: 'utf8' }).trim();
   expect(localTime).not.toBe(identity.startTime);
   expect(isAlive(identity)).toBe(true);
-  expect(isAlive({ ...identity, startTime: localTime })).toBe(true);
   expect(isAlive({ ...identity, startTime: 'Thu Jan  1 00:00:00 1970' })).toBe(false);
 });

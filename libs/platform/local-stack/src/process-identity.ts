@@ -30,10 +30,7 @@ export function processStartTime(pid: number): string | undefined {
     return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}/${ticks}`;
   }
   // `ps` formats the time for the locale and the time zone of its caller.
-  return listedStartTime(pid, { ...process.env, LC_ALL: 'C', TZ: 'UTC0' });
-}
-
-function listedStartTime(pid: number, env: NodeJS.ProcessEnv): string | undefined {
+  const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC0' };
   try {
     const listed = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', env }).trim();
     return listed === '' || listed.startsWith('Z') ? undefined : listed.replace(/^\S+\s+/, '');
@@ -53,9 +50,7 @@ export function identityOf(pid: number): ProcessIdentity | undefined {
 }
 
 export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
-  if (processStartTime(pid) === startTime) return true;
-  // Releases up to 0.4.0 stored the local time.
-  return process.platform !== 'linux' && listedStartTime(pid, process.env) === startTime;
+  return processStartTime(pid) === startTime;
 }
 
 /** Returns the command line of a running process, with spaces between the arguments. Empty if it cannot be read. */

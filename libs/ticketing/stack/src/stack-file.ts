@@ -1,7 +1,7 @@
 /** `<dataDirectory>/stack.json` contains the endpoints of a running stack, for other commands (audit, load). */
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { folderIdOf, hasOwnProcesses, identityOf, isAlive, type ProcessIdentity } from '@seatlog/local-stack';
+import { folderIdOf, identityOf, isAlive, type ProcessIdentity } from '@seatlog/local-stack';
 import type { StackEndpoints } from './stack-types.ts';
 
 export interface RunningStack {
@@ -11,8 +11,8 @@ export interface RunningStack {
 }
 
 interface StackFile extends RunningStack {
-  /** Id of the data directory. Releases up to 0.12.0 did not store it. */
-  readonly folder?: string;
+  /** Id of the data directory. */
+  readonly folder: string;
 }
 
 const fileOf = (dataDirectory: string): string => join(dataDirectory, 'stack.json');
@@ -34,8 +34,7 @@ export function removeStackFile(dataDirectory: string): void {
 export function readRunningStack(dataDirectory: string): RunningStack | undefined {
   try {
     const { folder, ...stack } = JSON.parse(readFileSync(fileOf(dataDirectory), 'utf8')) as StackFile;
-    const isOwn = folder === undefined ? hasOwnProcesses(dataDirectory) : folder === folderIdOf(dataDirectory);
-    return isOwn && isAlive(stack.owner) ? stack : undefined;
+    return folder === folderIdOf(dataDirectory) && isAlive(stack.owner) ? stack : undefined;
   } catch {
     return undefined;
   }

@@ -51,7 +51,7 @@ describe('PostgreSQL binaries', () => {
     expect(lstatSync(postgresBinaries(OTHER_USER, { packaged, copies }).initdb).ino).toBe(made);
   });
 
-  it('are copied for all users if a strict umask has made them private, and such a copy is repaired', () => {
+  it('are copied for all users if a strict umask has made them private', () => {
     const copies = join(folder, 'strict');
     mkdirSync(copies);
     execFileSync('chmod', ['-R', 'go=', packaged]);
@@ -59,9 +59,6 @@ describe('PostgreSQL binaries', () => {
     const privateFiles = (): string =>
       execFileSync('find', [copies, '-mindepth', '1', '!', '-perm', '-005'], { encoding: 'utf8' });
     expect(postgresBinaries(OTHER_USER, { packaged, copies }).initdb.startsWith(copies)).toBe(true);
-    expect(privateFiles()).toBe('');
-    execFileSync('chmod', ['-R', 'go=', copies]);
-    postgresBinaries(OTHER_USER, { packaged, copies });
     expect(privateFiles()).toBe('');
   });
 

@@ -114,11 +114,7 @@ function copyPackage({ packaged, copies }: BinaryDirectories): string {
   const copy = join(copies, `seatlog-postgres-${version}-${owner}`);
   // All users can write to this directory, so an existing copy is trusted only if the current user owns it.
   const existing = statSync(copy, { throwIfNoEntry: false });
-  if (existing !== undefined && existing.uid === owner) {
-    // Releases up to 0.11.0 copied the modes of private files.
-    makePublic(copy);
-    return copy;
-  }
+  if (existing?.uid === owner) return copy;
   const destination = existing === undefined ? copy : `${copy}-${process.pid}`;
   const unfinished = `${destination}.${process.pid}`;
   cpSync(join(packaged, 'native'), join(unfinished, 'native'), { recursive: true, verbatimSymlinks: true });

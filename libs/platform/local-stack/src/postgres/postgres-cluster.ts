@@ -136,7 +136,7 @@ export async function endOrphanedServer(cluster: string): Promise<void> {
   const identity = Number.isInteger(pid) && pid > 1 ? identityOf(pid) : undefined;
   const command = identity === undefined ? '' : commandLineOf(pid);
   const namesCluster = [` -D ${cluster} `, `=${cluster} `].some((argument) => command.includes(argument));
-  const isOurs = command.includes('postgres') && (worksIn(pid, [cluster]) ?? namesCluster);
+  const isOurs = command.includes('postgres') && (worksIn(pid, cluster) ?? namesCluster);
   if (identity !== undefined && isOurs) await endProcess(identity, 'SIGINT');
   rmSync(file, { force: true });
 }
