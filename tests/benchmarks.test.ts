@@ -23,7 +23,7 @@ const SLOW = {
   figures: 'followers --small --runs 1',
 };
 
-const NEED_KAFKA = ['kafka', 'scale-out'];
+const NEED_KAFKA = ['kafka'];
 /** The CPU time, with that of its servers, after which a slow benchmark is interrupted. Loading takes a second at most. */
 const STARTED_CPU_MS = 4000;
 

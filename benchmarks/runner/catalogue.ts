@@ -56,11 +56,6 @@ export const BENCHMARKS = {
       connections: integer(512, { min: 1, max: 20_000 }),
     },
   },
-  'scale-out': {
-    measures: 'a sale on Kafka and a Redis Cluster, while one API crashes',
-    options: { fans: integer(3000), seats: integer(3000, { min: 1, max: 100_000 }) },
-    onlyByName: 'needs Java and nginx',
-  },
   'order-cost': {
     measures: 'the CPU time of an order in each process, and its memory in Redis',
     positionals: { checkouts: folders },
