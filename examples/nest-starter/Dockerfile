@@ -3,7 +3,7 @@ FROM node:26-bookworm-slim AS build
 WORKDIR /app
 COPY package*.json ./
 COPY vendor vendor
-RUN npm install --ignore-scripts
+RUN npm install --ignore-scripts --engine-strict
 COPY tsconfig.json ./
 COPY src src
 RUN npm run build && npm prune --omit=dev

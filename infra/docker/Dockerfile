@@ -11,6 +11,8 @@ FROM node:26-bookworm-slim AS base
 WORKDIR /app
 # No dependency needs its install script, and the root's `prepare` script is only for the npm package.
 ENV npm_config_ignore_scripts=true
+# An engine may have an older image under the same tag. npm then fails, and names the Node.js that is needed.
+ENV npm_config_engine_strict=true
 
 # Only the files that npm reads. A change of other files therefore does not invalidate the cached packages of the stages
 # below.
