@@ -78,7 +78,8 @@ export class Gates implements ProcessLoad {
         'program reads': { ...PROGRAM_PATIENCE, gate: this.reads },
         'program writes': { ...PROGRAM_PATIENCE, gate: this.reservations },
         waiting: QUEUE_TRACK,
-        arriving: QUEUE_TRACK,
+        // Newcomers keep coming however busy the shop is, so a turn starts as many as it can have accepted.
+        arriving: { ...QUEUE_TRACK, minPerTurn: LISTENING_SOCKET_COUNT },
       },
       {
         acceptDelayMs: () => adapterHost.httpAdapter.acceptQueues.delayMs,

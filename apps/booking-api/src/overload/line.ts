@@ -5,7 +5,7 @@
  * once, an overload would make the turns long, and clients would wait in the kernel, where nobody can refuse them. So each
  * turn starts only a few requests. All waiting then happens in this line, which refuses a request that has waited too long.
  *
- * The line has several tracks. A turn serves them in their order, but starts one request of each, so that none starves.
+ * The line has several tracks. A turn serves them in their order, but starts some requests of each, so that none starves.
  */
 import type { Clock, Timers, Turns } from '@seatlog/runtime';
 
@@ -35,6 +35,8 @@ export interface TrackOptions extends Patience {
   readonly gate: { readonly freeSlots: number };
   /** How many requests of this track fill a turn. */
   readonly startsPerTurn?: number;
+  /** How many start even if the tracks before it have filled the turn. Default 1. */
+  readonly minPerTurn?: number;
 }
 
 export interface LineOptions {
@@ -127,8 +129,9 @@ export class Line<Name extends string> {
       refuseOverdue(track, now);
       if (!track.yieldsToConnections || now - track.startedAt >= pause) {
         const free = slots.get(track.gate) ?? track.gate.freeSlots;
-        const { startsPerTurn = STARTS_PER_TURN } = track;
-        const count = this.#start(track, Math.min(free, Math.max(1, Math.round(shareLeft * startsPerTurn))), now);
+        const { startsPerTurn = STARTS_PER_TURN, minPerTurn = 1 } = track;
+        const wanted = Math.max(minPerTurn, Math.round(shareLeft * startsPerTurn));
+        const count = this.#start(track, Math.min(free, wanted), now);
         slots.set(track.gate, free - count);
         shareLeft -= count / startsPerTurn;
       }

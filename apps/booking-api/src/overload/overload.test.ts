@@ -65,11 +65,12 @@ it.each([
   ['serves the first track first, but one request of the others too', 0, 99, 'ppppppppppppsapppssssssssa'],
   ['lets only the requests that begin a visit wait for new connections', 500, 99, 'ppppppppppppsapppssssssss'],
   ['shares the slots of a gate between its tracks', 0, 2, 'ppaaaaaaaaapp'],
-])('Q11: the line %s', (_name, acceptDelayMs, freeSlots, expected) => {
+  ['starts the minimum of a track in a turn that others have filled', 0, 99, 'ppppppppppppsaaaapppssssssssaaaa', 4],
+])('Q11: the line %s', (_name, acceptDelayMs, freeSlots, expected, minPerTurn = 1) => {
   const [clock, deferred, gate] = [new ManualClock(), [] as (() => void)[], { freeSlots }];
   const inVisit = { ...PROGRAM_PATIENCE, yieldsToConnections: false, gate };
   const line = new Line(
-    { p: inVisit, s: inVisit, a: { ...PROGRAM_PATIENCE, gate: { freeSlots: Infinity } } },
+    { p: inVisit, s: inVisit, a: { ...PROGRAM_PATIENCE, minPerTurn, gate: { freeSlots: Infinity } } },
     {
       acceptDelayMs: () => acceptDelayMs,
       clock,
