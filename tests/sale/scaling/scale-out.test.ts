@@ -38,7 +38,7 @@ async function startShop(resources: AsyncDisposableStack, shopPort: number): Pro
       paymentSimulator: {},
       events: [createVenue(EVENT, SEATS).event],
       browserUrls: { 'booking-api': shopUrl, 'seat-projector': shopUrl },
-      appEnvironment: { WAITING_ROOM: 'auto', CLIENT_ADDRESS_HEADER: 'x-forwarded-for' },
+      appEnvironment: { WAITING_ROOM: 'auto', WAITING_ROOM_THRESHOLD: '10', CLIENT_ADDRESS_HEADER: 'x-forwarded-for' },
     }),
   );
   const { apps, brokers: BROKERS, databaseUrl: DATABASE_URL, redisUrl: REDIS_URL } = stack.endpoints;
