@@ -124,6 +124,8 @@ async function measureFailover() {
   };
 }
 
+export type KafkaFailover = Awaited<ReturnType<typeof measureFailover>>;
+
 const failover = rows.includes(FAILOVER) ? await measureFailover() : undefined;
 
 await using clusters = new AsyncDisposableStack();

@@ -24,12 +24,13 @@ it('keeps the figures of the README within six lines', () => {
   const page = fillBlocks(readme, PAGES['README.md'] ?? {}, {
     sale: resultOf({}),
     spike: spike(),
-    kafka: resultOf({ 'consume isWarm': 0 }),
+    failover: resultOf({}),
+    kafka: resultOf({ 'synced isWarm': 0 }),
   });
   const [section = ''] = /(?<=^## Figures\n)[^]*?(?=^## )/m.exec(page) ?? [];
   const lines = section.split('\n').filter((line) => line !== '' && !line.startsWith('<!--'));
   expect(section).toContain('docs/performance.md');
-  expect(lines.length).toBeLessThanOrEqual(6);
+  expect(lines.length).toBeLessThanOrEqual(7);
 });
 
 it('publishes the buyers, the seats, the median time until sold out, and the failures of a spike', () => {

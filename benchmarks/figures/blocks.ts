@@ -16,11 +16,18 @@ const seconds: Format = (ms) => (ms / 1000).toFixed(ms < 1000 ? 2 : 1);
 const ratio: Format = (value) => value.toFixed(2);
 
 /** The README has only the main figures. Their ranges and conditions are in the tables. */
-const HEADLINE: Blocks = { sale: saleSentences, spike: spikeSentences, kafka: kafkaSentences };
+const HEADLINE: Blocks = {
+  sale: saleSentences,
+  spike: spikeSentences,
+  failover: failoverSentence,
+  kafka: kafkaSentences,
+};
 const TABLES: Blocks = {
   sale: saleBlock,
   spike: spikeBlock,
   kafka: kafkaBlock,
+  reading: (reading) => rowsBesideKafka(reading, { consume: 'reading 1 KiB' }),
+  failover: failoverBlock,
   followers: followersBlock,
 };
 export const PAGES: Readonly<Record<string, Blocks>> = { 'README.md': HEADLINE, 'docs/performance.md': TABLES };
@@ -75,6 +82,10 @@ function spikeSentences(spike: Result): string {
   return `**A spike.** ${typical(spike, 'buyers')} buyers who retry arrive within ${typical(spike, 'seconds')} s for ${typical(spike, 'seats')} seats. ${end}, and ${who}${inMost}.`;
 }
 
+function failoverSentence(failover: Result): string {
+  return `**A crash.** After one of three brokers is killed, writes **pause for ${typical(failover, 'pauseMs', seconds)} s**. With Apache Kafka, they pause for ${typical(failover, 'peerPauseMs', seconds)} s.`;
+}
+
 function kafkaSentences(kafka: Result): string {
   const share = (name: string): string => typical(kafka, name, percent);
   return `**The broker.** Three brokers that sync each batch, as the shop's do, write **${typical(kafka, 'synced rateRatio', ratio)} times** as fast as three nodes of
@@ -114,6 +125,12 @@ function spikeBlock(spike: Result): string {
 }
 
 function kafkaBlock(kafka: Result): string {
+  return `While they write and sync, Seatlog's nodes use ${typical(kafka, 'synced memory')} MiB of memory, and those of Kafka ${KAFKA_VERSION} use ${typical(kafka, 'synced peerMemory')} MiB.
+
+${rowsBesideKafka(kafka, KAFKA_ROWS)}`;
+}
+
+function rowsBesideKafka(kafka: Result, rows: Readonly<Record<string, string>>): string {
   const table = withMethod(kafka, [
     [
       'work',
@@ -123,7 +140,7 @@ function kafkaBlock(kafka: Result): string {
       "times Kafka's",
       'rounds of the warm-up',
     ],
-    ...Object.entries(KAFKA_ROWS).map(([row, label]) => [
+    ...Object.entries(rows).map(([row, label]) => [
       label,
       figure(kafka, `${row} rate`),
       figure(kafka, `${row} rateRatio`, ratio),
@@ -132,18 +149,18 @@ function kafkaBlock(kafka: Result): string {
       figure(kafka, `${row} warmUpRounds`),
     ]),
   ]);
-  return `While they write and sync, Seatlog's nodes use ${typical(kafka, 'synced memory')} MiB of memory, and those of Kafka ${KAFKA_VERSION} use ${typical(kafka, 'synced peerMemory')} MiB.${warmUpCaveat(kafka)}
-
-${table}`;
-}
-
-function warmUpCaveat(kafka: Result): string {
-  const cold = Object.entries(KAFKA_ROWS)
+  const cold = Object.entries(rows)
     .filter(([row]) => valuesOf(kafka, `${row} isWarm`).includes(0))
     .map(([, label]) => `"${label}"`);
-  return cold.length === 0
-    ? ''
-    : `\nKafka had not finished warming up for ${cold.join(' and ')}, which favours Seatlog.`;
+  const caveat = `Kafka had not finished warming up for ${cold.join(' and ')}, which favours Seatlog.`;
+  return cold.length === 0 ? table : `${caveat}\n\n${table}`;
+}
+
+function failoverBlock(failover: Result): string {
+  return withMethod(failover, [
+    ['', 'Seatlog', `Kafka ${KAFKA_VERSION}`],
+    ['longest pause, s', figure(failover, 'pauseMs', seconds), figure(failover, 'peerPauseMs', seconds)],
+  ]);
 }
 
 function followersBlock(followers: Result): string {

@@ -1,10 +1,10 @@
 /** The commands behind the published figures, and the numbers that are taken from their reports. */
 import type { LoadResult } from '@seatlog/load-tests';
 import type { FollowersReport } from '../followers.ts';
-import type { KafkaRow } from '../kafka.ts';
+import type { KafkaFailover, KafkaRow } from '../kafka.ts';
 import { reportOf } from './commands.ts';
 
-export const FIGURE_NAMES = ['sale', 'spike', 'kafka', 'followers'] as const;
+export const FIGURE_NAMES = ['sale', 'spike', 'kafka', 'reading', 'failover', 'followers'] as const;
 export type FigureName = (typeof FIGURE_NAMES)[number];
 
 /** The numbers of one run. */
@@ -38,20 +38,21 @@ const SMALL_SPIKE = '--rate 10 --seats 40';
 /** Two slow cores, which also run the fans, do not reliably give 12,000 of them a place within half a minute. */
 export const ARRIVAL_SECONDS = 60;
 
-/** The published rows of the benchmark `kafka`, with their labels. */
+/** The published rows of the benchmark `kafka` that write, with their labels. */
 export const KAFKA_ROWS = {
   'acks-all': '1 KiB',
   synced: '1 KiB, synced',
   'acks-1': '100 bytes, acks=1',
   single: 'single records',
   'single-synced': 'single records, synced',
-  consume: 'reading 1 KiB',
 } as const;
 
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
   spike,
   kafka,
+  reading,
+  failover,
   followers,
 };
 
@@ -101,6 +102,32 @@ function compare(row: KafkaRow, round: number): (readonly [name: string, value: 
     warmUpRounds: row.warmUpRounds,
   };
   return Object.entries(figures).map(([name, value]) => [`${row.row} ${name}`, value]);
+}
+
+/** A round of reading is short, and the machine's speed drifts. So each run compares two rounds that follow each other. */
+function reading({ runs, maxWarmUp, isSmall }: Options): Measurement {
+  const command = `npm run bench -- kafka --rows consume --rounds ${runs} --max-warm-up ${isSmall ? 0 : maxWarmUp}`;
+  const run = (): Iterable<Run> =>
+    (reportOf(command) as { readonly results: readonly KafkaRow[] }).results.flatMap((row) =>
+      row.pairs.map(([own, peer]) => ({
+        'consume isWarm': Number(row.isWarm),
+        'consume rate': own.recordsPerSecond,
+        'consume rateRatio': own.recordsPerSecond / peer.recordsPerSecond,
+        'consume cpuMicros': own.cpuMicros,
+        'consume cpuRatio': own.cpuMicros / peer.cpuMicros,
+        'consume warmUpRounds': row.warmUpRounds,
+      })),
+    );
+  return { command, run };
+}
+
+function failover({ runs }: Options): Measurement {
+  const command = `npm run bench -- kafka --rows failover --rounds ${runs}`;
+  const run = (): Iterable<Run> => {
+    const { ownMs, peerMs } = (reportOf(command) as { readonly failover: KafkaFailover }).failover;
+    return ownMs.map((pauseMs, round) => ({ pauseMs, peerPauseMs: peerMs[round] }));
+  };
+  return { command, run };
 }
 
 function followers({ isSmall }: Options): Measurement {

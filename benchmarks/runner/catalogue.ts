@@ -88,7 +88,7 @@ export const BENCHMARKS = {
   },
   figures: {
     measures: 'all published figures',
-    positionals: { names: choices('sale', 'spike', 'kafka', 'followers') },
+    positionals: { names: choices('sale', 'spike', 'kafka', 'reading', 'failover', 'followers') },
     options: {
       runs: integer(3),
       pace: optional('N', positive),
