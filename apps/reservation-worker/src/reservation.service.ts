@@ -39,8 +39,8 @@ export class ReservationService {
 
   /**
    * Decodes a batch of records, and inserts their orders in one transaction, which also stores how far the database has read
-   * (T15). The offsets are committed when this method returns. Inserting the orders again has no further effect, so a crash
-   * in between neither loses nor duplicates anything (T3).
+   * (T15). The offsets are committed when this method returns. After a crash in between, the records are applied again. That
+   * finds their rows and only repeats the updates of Redis, so nothing is lost or duplicated (T3).
    */
   @KafkaBatch({ topic: reservationEvents, ...databaseHandlerOptions })
   apply(records: readonly ReservationRecord[], context: KafkaContext): Promise<void> {

@@ -53,7 +53,10 @@ export class PayStep {
     return result.type === 'ended' ? { type: 'declined', reason: result.reason } : result;
   }
 
-  /** P17: a later request of the attempt gets the decision on the first one's payment, and starts no second one. */
+  /**
+   * P17: a later request of the attempt gets the decision on the first one's payment, and starts no second one. A payment
+   * that is already captured counts as approved.
+   */
   async #authorizeAgain(order: LockedOrder): Promise<Authorization | Stop> {
     const { challenge } = order;
     if (challenge !== null && !isOpen(challenge) && 'code' in challenge.outcome) {

@@ -56,7 +56,7 @@ export class RespondStep {
     const acceptance = { order, token, lockedUntil: attempt.lockedUntil, records };
     const body = JSON.stringify(toResponse(acceptance));
     try {
-      // The session lists the order from now on, although the database may not have it yet (P16).
+      // The session lists the order at once (P16). Without this, it does so when the database has the order.
       const listed = isSessionDerived || this.checkouts.addRecent(sessionId, 'orders', token);
       await Promise.all([this.seatLock.complete(attempt, encodeAcceptance(acceptance), payment?.reference), listed]);
       if (isOpen(challenge)) await this.challenges.end(challenge, { body });

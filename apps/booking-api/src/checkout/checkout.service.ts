@@ -9,7 +9,8 @@ import type { CheckoutResponse, OrderCommand } from './order.ts';
 
 /**
  * Places an order. It never queries the database: the worker decides later who gets the seats, so the response only
- * promises that there will be an outcome. Every step is idempotent, so a retry runs all of them again.
+ * promises that there will be an outcome. A retry gets the stored response, or else runs all steps again, which are
+ * idempotent.
  */
 @Injectable()
 export class CheckoutService {

@@ -2,9 +2,11 @@
  * Decides what happens to the seats and the money of an order that has stopped. Pure. One question decides: can its events
  * be in the log?
  * - No: the seats and the idempotency key are released, and the payment is cancelled. Seats from a basket return to it.
- *   An order whose payment is not decided yet keeps its seats and waits.
+ *   An order keeps them while its payment is not decided, or if its card token could not pay again.
  * - Perhaps: seats and payment stay, and a retry with the same key resumes the attempt with the same ids. This includes
  *   every resumed attempt, because an earlier request may have published it, unless the provider says that it is unpaid.
+ *
+ * If no retry comes, the locks expire, and fulfilment cancels the payment after `PAYMENT_ORPHAN_AGE_MS`.
  */
 import { BookingProblem } from '@seatlog/booking';
 import { isReusableCard } from '@seatlog/payments';
@@ -27,7 +29,10 @@ export type Failure =
   /** Some events may be in the log. */
   | { readonly type: 'unknown' };
 
-/** The bank is still working, or the buyer must authenticate. The request is stored as `challenge`. */
+/**
+ * The bank is still working, the provider has not responded in time, or the buyer must authenticate. The request is stored
+ * as `challenge`.
+ */
 export interface UndecidedPayment {
   readonly type: 'undecided';
   readonly waitsFor: 'bank' | 'buyer';
@@ -76,6 +81,7 @@ export function endingOf(order: LockedOrder, failure: Failure): Ending {
       return awaitPayment(order, failure);
     case 'rate-limited':
       return isFirstRequest ? { type: 'release', response: paymentProblem(failure) } : leaveUnknown(order, 'withdraw');
+    // The provider has authorized nothing for this attempt, so no request can have published it.
     case 'unavailable':
       if (isOpen(order.challenge) && isUnpublished(order)) return decline(order, 'provider_error');
       if (order.type === 'joined') return leaveUnknown(order, 'withdraw');
@@ -128,6 +134,7 @@ export function isUnpublished({ type, challenge }: LockedOrder): boolean {
   return type === 'acquired' || (isOpen(challenge) && challenge.isUnpublished === true);
 }
 
+/** Only the tokens of test cards are reusable. That of a real card pays once. */
 function canPayAgain(order: LockedOrder): boolean {
   return totalOf(order) === 0 || isReusableCard(order.request.command.payment?.cardToken ?? '');
 }

@@ -143,6 +143,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
     if (free === 0 || !(await this.#maySend(round))) return 0;
     return this.#claims.run(async (limit) => {
       const ownIds = [...this.#deliveries.keys()];
+      // Tickets wait for their capture. If it fails, they are dropped, and the buyer hears of the cancellation instead.
       const { due, postponed } = await this.mails.claim(Math.min(limit, free), LEASE_MS, ownIds);
       if (postponed > 0) this.#quickPolls = QUICK_POLLS.count;
       for (const mail of due) {

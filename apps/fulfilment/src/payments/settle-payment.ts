@@ -1,4 +1,7 @@
-/** One step of one payment at the provider. `nextStep` decides which. */
+/**
+ * One step of one payment at the provider. `nextStep` decides which: the payment of a confirmed order is captured, and that
+ * of any other is cancelled or refunded. If a capture fails for good, `savePayments` cancels the order, which frees its seats.
+ */
 import {
   nextStep,
   OUTCOME_UNKNOWN,

@@ -64,7 +64,8 @@ export interface LedgerChanges {
   readonly updatedReservations: readonly StoredReservation[];
   /**
    * One refund for each reservation that ended, in the order in which they ended, and one for each seat of a duplicate
-   * payment. An event that is applied again can repeat a refund, with the same id.
+   * payment. An event that is applied again can repeat a refund, with the same id. These are only the news that seats have
+   * ended. Money moves through `payments`.
    */
   readonly refunds: readonly RefundRequested[];
   /** One request for each payment that must be captured, cancelled or refunded. */
