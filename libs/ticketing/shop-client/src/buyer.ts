@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Journal, JournalEntry, ReservationOutcome } from '@seatlog/audit';
 import type { BookingApi, ReservationRequest } from './booking-api.ts';
 import type { ApiResponse, NoResponse } from './http-client.ts';
-import { isTransient, type Pause, pauseWithin, withRetries, retryDelayMs } from './retries.ts';
+import { isTransient, type Pause, pauseUntilLastTry, pauseWithin, retryDelayMs, withRetries } from './retries.ts';
 import { retryTransient } from './wait-for-turn.ts';
 
 const BUYER_TIMEOUT_MS = 120_000;
@@ -87,9 +87,9 @@ export class Buyer {
     this.#patienceMs = options.patienceMs ?? BUYER_TIMEOUT_MS;
   }
 
-  /** Returns a `pause` that gives up after `limitMs` from now. */
+  /** Returns a `pause` that gives up after `limitMs` from now, and a last try. */
   pauseFor(limitMs = this.#patienceMs): Pause {
-    return pauseWithin(limitMs, this.pause);
+    return pauseUntilLastTry(limitMs, this.pause);
   }
 
   retry(send: () => Promise<ApiResponse | NoResponse>): Promise<ApiResponse | NoResponse> {

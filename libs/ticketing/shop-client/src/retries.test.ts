@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseRetryAfter, pauseWithin, withRetries, retryDelayMs } from './retries.ts';
+import { parseRetryAfter, pauseUntilLastTry, pauseWithin, retryDelayMs, withRetries } from './retries.ts';
 
 it('waits for the whole Retry-After, and backs off without one', async () => {
   const responses = [{ retryAfterMs: 25_000 }, { retryAfterMs: null }, { retryAfterMs: 0 }, {}, null];
@@ -15,6 +15,13 @@ it('waits for the whole Retry-After, and backs off without one', async () => {
 it('gives up at once if the moment lies beyond the patience', async () => {
   const pause = pauseWithin(600_000, async () => true);
   expect([await pause(1000), await pause(600_001)]).toEqual([true, false]);
+});
+
+it('tries once more at the end of the patience, if the buyer has little of it', async () => {
+  const pauses: number[] = [];
+  const pause = pauseUntilLastTry(600_000, async (ms) => pauses.push(ms) > 0);
+  expect([await pause(1000), await pause(900_000), await pause(1)]).toEqual([true, true, false]);
+  expect(pauses).toEqual([1000, expect.toSatisfy((ms) => ms > 0 && ms <= 600_000)]);
 });
 
 it.each([

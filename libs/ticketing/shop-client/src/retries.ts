@@ -36,6 +36,18 @@ export function pauseWithin(limitMs: number, pause: Pause): Pause {
   return async (ms) => performance.now() + ms < end && pause(ms);
 }
 
+/** Like `pauseWithin`, but shortens the last pause. It is for a patience that is shorter than `Retry-After` can be. */
+export function pauseUntilLastTry(limitMs: number, pause: Pause): Pause {
+  const end = performance.now() + limitMs;
+  let isOver = false;
+  return async (ms) => {
+    const leftMs = end - performance.now();
+    if (isOver || leftMs <= 0) return false;
+    isOver = ms >= leftMs;
+    return pause(Math.min(ms, leftMs));
+  };
+}
+
 /** The header `Retry-After` has seconds or a date. Returns null for anything else. */
 export function parseRetryAfter(header: unknown, now = Date.now()): number | null {
   const text = String(header).trim();
