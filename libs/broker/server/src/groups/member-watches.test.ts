@@ -25,7 +25,12 @@ async function startMember() {
     streams,
     resetConnections,
     async heartbeat(change = {}) {
-      await cluster.request(coordinator, apis.heartbeat, 4, { groupId: GROUP, ...member, livenessPort: PORT, ...change });
+      await cluster.request(coordinator, apis.heartbeat, 4, {
+        groupId: GROUP,
+        ...member,
+        livenessPort: PORT,
+        ...change,
+      });
       await cluster.advance(1000);
     },
     kill() {
@@ -52,6 +57,15 @@ describe('F76: a member that names its liveness port', () => {
       member.resetConnections();
       await member.cluster.advance(1000);
     }
+    expect(await member.isMember()).toBe(true);
+  });
+
+  it('stays for its successor if its last heartbeat has named no port', async () => {
+    const member = await startMember();
+    await member.heartbeat();
+    await member.heartbeat({ generationId: -1, livenessPort: 0 });
+    member.kill();
+    await member.cluster.advance(SESSION_MS / 2);
     expect(await member.isMember()).toBe(true);
   });
 

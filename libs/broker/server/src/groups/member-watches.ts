@@ -38,13 +38,18 @@ export class MemberWatches {
 
   /** Starts or prolongs the watch of a member whose heartbeat the group has accepted. */
   onHeartbeat({ groupId, memberId }: Member, address: ListenerAddress): void {
-    const key = JSON.stringify([groupId, memberId]);
+    const key = keyOf({ groupId, memberId });
     const known = this.#watched.get(key);
     if (known === undefined && this.#watched.size >= MAX_WATCHED_MEMBERS) return;
     known?.cancelExpiry();
     const watch = known?.watch ?? this.#watch(key, { groupId, memberId }, address);
     watch.signOfLife();
     this.#watched.set(key, { watch, cancelExpiry: this.#options.timers.schedule(WATCH_MS, () => this.#end(key)) });
+  }
+
+  /** Ends the watch of a member whose heartbeat names no port. A static member sends one before it stops. */
+  forget(member: Member): void {
+    this.#end(keyOf(member));
   }
 
   stop(): void {
@@ -66,4 +71,8 @@ export class MemberWatches {
     watched?.cancelExpiry();
     this.#watched.delete(key);
   }
+}
+
+function keyOf({ groupId, memberId }: Member): string {
+  return JSON.stringify([groupId, memberId]);
 }

@@ -8,8 +8,8 @@ export const heartbeat = defineHandler(
     (request, context, respond) => {
       groups.handleRequest('heartbeat', { ...request, clusterTopics: metadata.image.topics }, ({ errorCode }) => {
         const isMember = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
-        if (isMember && request.livenessPort > 0)
-          memberWatches.onHeartbeat(request, { host: context.clientHost, port: request.livenessPort });
+        if (request.livenessPort === 0) memberWatches.forget(request);
+        else if (isMember) memberWatches.onHeartbeat(request, { host: context.clientHost, port: request.livenessPort });
         respond({ errorCode });
       });
     },

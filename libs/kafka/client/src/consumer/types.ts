@@ -122,7 +122,7 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly heartbeatIntervalMs?: number;
   /**
    * A TCP port on which this process listens for as long as it runs, such as that of its health checks. A Seatlog broker
-   * watches it, and removes this member as soon as the process has ended, even a static one. Apache Kafka ignores it.
+   * watches it, and removes this member as soon as the process has ended without `close()`. Apache Kafka ignores it.
    * Only for the classic protocol. Default 0, which means none.
    */
   readonly livenessPort?: number;

@@ -65,7 +65,7 @@ export function groupFields(consumerGroup: string) {
     GROUP_INSTANCE_ID: field.name
       .optional()
       .describe(
-        'Unique id of this process for static membership, with which its successor need not wait for the session timeout, also on Apache Kafka.',
+        'Unique id of this process for static membership, with which a stop and a start within the session timeout keep the partitions.',
       ),
     SESSION_TIMEOUT_MS: field
       .duration({ min: 6000, max: 1_800_000 })

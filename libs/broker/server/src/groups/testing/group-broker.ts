@@ -1,8 +1,9 @@
 import { GROUP_OFFSETS_TOPIC } from '@seatlog/metadata-quorum';
-import { ManualTurns } from '@seatlog/runtime/testing';
+import { ManualTurns, MemoryNetwork } from '@seatlog/runtime/testing';
 import { createLogger } from '../../logger.ts';
 import { MemoryBroker } from '../../metadata/testing/memory-broker.ts';
 import { GroupCoordinator } from '../group-coordinator.ts';
+import { MemberWatches } from '../member-watches.ts';
 import { MemoryReplicas } from './memory-replicas.ts';
 
 const ONE_REPLICA = {
@@ -70,7 +71,8 @@ export class GroupBroker extends MemoryBroker {
       autoTopicCreationManager,
     };
     const groups = new GroupCoordinator(options);
-    Object.assign(this.services, { ...options, groups });
+    const memberWatches = new MemberWatches({ clock, timers: clock, network: new MemoryNetwork(turns), groups });
+    Object.assign(this.services, { ...options, groups, memberWatches });
     groups.start();
     return groups;
   }

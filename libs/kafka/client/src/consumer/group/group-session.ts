@@ -127,7 +127,7 @@ export class GroupSession extends MemberSession {
         return this.listener.onError(effect.error);
       case 'done':
         this.stop();
-        return this.listener.onLeft();
+        return this.#finish();
     }
   }
 
@@ -234,17 +234,30 @@ export class GroupSession extends MemberSession {
     }
   }
 
-  /** Uses a separate connection, because a join may be in flight on the other. */
   async #leave(memberId: string): Promise<void> {
+    await this.#sendLast((connection) =>
+      connection.request(apis.leaveGroup, (version) => leaveRequest(this.groupId, memberId, version)),
+    );
+    this.#completeEffect({ type: 'left' });
+  }
+
+  /** A static member stays in its group. A heartbeat without the port tells the coordinator that its end is no crash. */
+  #finish(): void {
+    const { groupInstanceId, livenessPort } = this.settings;
+    if (groupInstanceId === null || livenessPort === 0) return this.listener.onLeft();
+    const request = { groupId: this.groupId, generationId: -1, memberId: this.member.memberId };
+    void this.#sendLast((connection) => connection.request(apis.heartbeat, request)).then(() => this.listener.onLeft());
+  }
+
+  /** Uses a separate connection, because a join may be in flight on the other. */
+  async #sendLast(send: (connection: BrokerConnection) => Promise<unknown>): Promise<void> {
     const purpose = `${this.purpose}-leave`;
     try {
-      const connection = await this.coordinator.connection(purpose);
-      await connection.request(apis.leaveGroup, (version) => leaveRequest(this.groupId, memberId, version));
+      await send(await this.coordinator.connection(purpose));
     } catch {
       // Ignored: the coordinator removes the member at the session timeout.
     }
     this.cluster.closeConnections(purpose, memberLeft());
-    this.#completeEffect({ type: 'left' });
   }
 
   async #awaitCallback(callback: Promise<void>, then: MemberEffectResult): Promise<void> {
