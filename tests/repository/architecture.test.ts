@@ -149,7 +149,7 @@ describe('pure libraries', () => {
     ['unseeded randomness', 'export const dice = Math.random();\n', 'no-restricted-properties'],
   ];
   const pureLibraries = [
-    'load-tests/broker/history',
+    'load-tests/faults/history',
     'libs/kafka/client',
     'libs/kafka/protocol',
     'libs/broker/commit-log',
