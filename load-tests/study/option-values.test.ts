@@ -9,8 +9,11 @@ import { settingValues, understood } from './option-values.ts';
 import { planStudy } from './plan-study.ts';
 import { parseStudy } from './study-file.ts';
 
-// The fingerprint of each plan would start Git.
-vi.mock('../run/machine/fingerprint.ts', () => ({ fingerprint: () => ({}) }));
+// The fingerprint of each plan would start Git. It stays a real one, because later files of this worker get it too.
+vi.mock(import('../run/machine/fingerprint.ts'), async (importOriginal) => {
+  const once = (await importOriginal()).fingerprint();
+  return { fingerprint: () => once };
+});
 
 const plan = (text: string) => planStudy(parseStudy(text, 's.yaml'), { overrides: [], command: '' }).plan;
 /** The option is in line 3. */
