@@ -99,7 +99,6 @@ export {
   type StoredReservation,
 } from './orders/reservation-state.ts';
 export {
-  type Edition,
   type EventEdited,
   type PaymentEdited,
   MAX_RESOLVED_OFFSETS,
