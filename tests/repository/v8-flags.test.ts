@@ -12,9 +12,12 @@ const SAFE_AT_RUN_TIME = ["'--heap-growing-percent=30'", "'--no-flush-bytecode'"
 const read = (file: string): string => readFileSync(join(repositoryRoot, file), 'utf8');
 
 it('changes only those flags of V8 in a running process that cannot abort it', () => {
-  const files = globSync(['apps/*/src/**/*.ts', 'libs/*/*/src/**/*.ts', 'load-tests/{run,sale,broker,faults}/**/*.ts'], {
-    cwd: repositoryRoot,
-  });
+  const files = globSync(
+    ['apps/*/src/**/*.ts', 'libs/*/*/src/**/*.ts', 'load-tests/{run,sale,broker,faults}/**/*.ts'],
+    {
+      cwd: repositoryRoot,
+    },
+  );
   const flags = files.flatMap((file) => read(file).match(/(?<=setFlagsFromString\()[^)]+/g) ?? []);
   expect(new Set(flags)).toEqual(new Set(SAFE_AT_RUN_TIME));
 });

@@ -12,12 +12,7 @@ import {
   wishOf,
 } from '@seatlog/shop-client';
 import { LatencyHistogram } from '../../run/generator/latency-histogram.ts';
-import {
-  FAN_STEPS,
-  type FanActivity,
-  MOST_ORDERS_SHARE,
-  type Rehearsal,
-} from '../../run/run-folder/rehearsal.ts';
+import { FAN_STEPS, type FanActivity, MOST_ORDERS_SHARE, type Rehearsal } from '../../run/run-folder/rehearsal.ts';
 import { allTakenText } from '../../run/statistics/numbers.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';

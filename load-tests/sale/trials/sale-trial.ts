@@ -11,13 +11,7 @@ import { acceptQueueRemedy } from '../../run/machine/network-limits.ts';
 import { Standstills } from '../../run/machine/standstills.ts';
 import { type LoadPlan, MAX_LATE_START_MS } from '../../run/plan/load-plan.ts';
 import type { Settings } from '../../run/plan/settings.ts';
-import type {
-  CapacityStep,
-  FaultRecord,
-  LimitStep,
-  Measurement,
-  SeriesPoint,
-} from '../../run/run-folder/attempt.ts';
+import type { CapacityStep, FaultRecord, LimitStep, Measurement, SeriesPoint } from '../../run/run-folder/attempt.ts';
 import type { FoundPace } from '../../run/run-folder/rehearsal.ts';
 import { findCapacity } from '../../run/runner/load-steps.ts';
 import type { MeasurementListener, SubjectContext, Trial } from '../../run/runner/subject.ts';

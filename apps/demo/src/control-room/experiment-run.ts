@@ -5,7 +5,14 @@ import { STALL_MS } from '@seatlog/load-tests';
 import { errorMessage } from '@seatlog/runtime';
 import { createCpuMeter } from '@seatlog/service/cpu-meter';
 import type { Experiment, ExperimentStep, OrderReplicas, SaleSettings, StagedSale } from '@seatlog/contracts';
-import { conclusionOf, type ExperimentPlan, hasCaughtUp, SATURATION, type StepPlan, typicalTime } from './experiments.ts';
+import {
+  conclusionOf,
+  type ExperimentPlan,
+  hasCaughtUp,
+  SATURATION,
+  type StepPlan,
+  typicalTime,
+} from './experiments.ts';
 import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
