@@ -100,5 +100,6 @@ export const controllerMutants: readonly Mutant[] = [
     file: PRODUCERS,
     find: 'if (earlier.lastSequence !== batch.lastSequence || firstSequenceOf(earlier) !== batch.firstSequence)',
     replace: 'if (earlier.lastSequence >= 0)',
+    test: 'returns the original offset for retries, and lets producers continue',
   },
 ];
