@@ -101,26 +101,47 @@ it('its study shows what partitions and acks do, and passes', async () => {
   expect(exitCode).toBe(0);
 }, 900_000);
 
-it('its study finds an early commit, an early response and a missing unique index', async () => {
+type Edit = readonly [file: string, from: string | RegExp, to: string];
+
+/** Plants mistakes, and asks only the questions that should find them. */
+async function studyWith(questions: readonly string[], ...mistakes: readonly Edit[]): ReturnType<typeof study> {
   using restoring = new DisposableStack();
-  const edit = (file: string, from: string | RegExp, to: string): void => {
+  const others = new RegExp(`^ {2}(?!(?:${questions.join('|')}):)\\w+:\\n(?: {4}.*\\n)+`, 'gm');
+  const selection: Edit[] = [
+    ['study.yaml', others, ''],
+    ['study.yaml', /^questions:/m, 'settle: 4s\nquestions:'],
+  ];
+  for (const [file, from, to] of [...mistakes, ...selection]) {
     const before = read(file);
+    expect(before.replace(from, to)).not.toBe(before);
     writeFileSync(join(project, file), before.replace(from, to));
     restoring.defer(() => writeFileSync(join(project, file), before));
-  };
-  edit(
-    'src/worker/decisions.service.ts',
-    'await this.database.transaction().execute(async',
-    'void this.database.transaction().execute(async',
+  }
+  return await study();
+}
+
+/** Changes how the worker calls its statements. An error must not end it, or a race would decide what it has committed. */
+const workerThat = (calls: string): Edit => [
+  'src/worker/decisions.service.ts',
+  /await this\.database\.transaction\(\)\.execute\(async[^]*?await this\.updateLocks\(batch\);/,
+  `const store = async (): Promise<void> => { $& }; ${calls}`,
+];
+
+it('its study finds an early commit, an early response and a missing unique index', async () => {
+  const { exitCode, results } = await studyWith(
+    ['seats', 'worker', 'api'],
+    workerThat('const insist = (): Promise<void> => store().catch(() => sleep(200).then(insist)); void insist();'),
+    ['src/api/orders.service.ts', 'await this.producer.send', 'void this.producer.send'],
+    ['migrations/001-orders.sql', /CREATE UNIQUE INDEX.*/, ''],
   );
-  edit('src/worker/decisions.service.ts', 'await this.updateLocks(batch)', 'void this.updateLocks(batch)');
-  edit('src/api/orders.service.ts', 'await this.producer.send', 'void this.producer.send');
-  edit('migrations/001-orders.sql', /CREATE UNIQUE INDEX.*/, '');
-  edit('study.yaml', /questions:\n[\s\S]*?(?= {2}seats:)/, 'settle: 4s\nquestions:\n');
-  const { exitCode, results } = await study();
-  const { seats, database, worker, api } = results;
-  const found = [seats?.orders.soldTwice, database?.buyers?.unfinished, worker?.buyers?.unfinished, api?.orders.lost];
-  expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true, true]);
+  const { seats, worker, api } = results;
+  const found = [seats?.orders.soldTwice, worker?.buyers?.unfinished, api?.orders.lost];
+  expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true]);
+}, 400_000);
+
+it('its study finds a worker that drops a batch after an error', async () => {
+  const { exitCode, results } = await studyWith(['database'], workerThat('await store().catch(() => {});'));
+  expect([exitCode, Boolean(results['database']?.buyers?.unfinished)]).toEqual([1, true]);
 }, 400_000);
 
 it('follows the change of its README while it runs, gets past silent connections, and passes its tests', async () => {
