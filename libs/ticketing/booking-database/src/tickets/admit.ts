@@ -1,5 +1,4 @@
 import { sql } from 'kysely';
-import { readEvent } from '../catalogue/read-catalogue.ts';
 import type { BookingDatabase } from '../connection/database.ts';
 import { refuseDuringReplay } from '../connection/replaying.ts';
 import { type BookingTransaction, inTransaction } from '../connection/transaction.ts';
@@ -58,7 +57,12 @@ function readTicket(transaction: BookingTransaction, reservationId: string): Pro
 
 /** Fulfilment cancels the orders of a cancelled event, but it can take long to reach this one (P15). */
 async function isCancelled(transaction: BookingTransaction, eventId: string): Promise<boolean> {
-  return Boolean((await readEvent(transaction, eventId))?.cancelledAt);
+  const event = await transaction
+    .selectFrom('events')
+    .select('cancelled_at')
+    .where('id', '=', eventId)
+    .executeTakeFirst();
+  return Boolean(event?.cancelled_at);
 }
 
 async function refusalOf(
