@@ -50,8 +50,9 @@ export const KAFKA_ROWS = {
 export const MEASUREMENTS: Readonly<Record<FigureName, (options: Options) => Measurement>> = {
   sale,
   spike,
-  kafka,
-  reading,
+  kafka: (options) => besideKafka(Object.keys(KAFKA_ROWS), 'best', options),
+  // A round of reading is short, and the machine's speed drifts.
+  reading: (options) => besideKafka(['consume'], 'neighbour', options),
   failover,
   followers,
 };
@@ -74,51 +75,41 @@ function spike({ isSmall }: Options): Measurement {
   return { command, run: (count) => repeat(count, measure) };
 }
 
+/** The round of Kafka by which a round of Seatlog is divided. The best one may be one of the warm-up. */
+type Reference = 'best' | 'neighbour';
+
 /** The runs are rounds on the same two clusters, because Kafka needs minutes to warm up. */
-function kafka({ runs, maxWarmUp, isSmall }: Options): Measurement {
+function besideKafka(
+  rows: readonly string[],
+  reference: Reference,
+  { runs, maxWarmUp, isSmall }: Options,
+): Measurement {
   const warmUpRounds = isSmall ? 0 : maxWarmUp;
-  const rows = Object.keys(KAFKA_ROWS).join();
-  const command = `npm run bench -- kafka --rows ${rows} --rounds ${runs} --max-warm-up ${warmUpRounds}`;
+  const command = `npm run bench -- kafka --rows ${rows.join()} --rounds ${runs} --max-warm-up ${warmUpRounds}`;
   const run = (count: number): Iterable<Run> => {
     const { results } = reportOf(command) as { readonly results: readonly KafkaRow[] };
-    return repeat(count, (round) => Object.fromEntries(results.flatMap((row) => compare(row, round))));
+    return repeat(count, (round) => Object.fromEntries(results.flatMap((row) => compare(row, round, reference))));
   };
   return { command, run };
 }
 
-/** The ratios compare a round of Seatlog with Kafka's best round, which may be one of the warm-up. */
-function compare(row: KafkaRow, round: number): (readonly [name: string, value: number])[] {
+function compare(row: KafkaRow, round: number, reference: Reference): (readonly [name: string, value: number])[] {
   const [own, peer] = row.pairs[round - 1] ?? [];
   if (own === undefined || peer === undefined) throw new Error(`The report lacks round ${round}`);
+  const best = { recordsPerSecond: row.bestRecordsPerSecond.peer, cpuMicros: row.bestCpuMicros.peer };
+  const kafka = reference === 'best' ? best : peer;
   const figures = {
     isWarm: Number(row.isWarm),
     rate: own.recordsPerSecond,
-    rateRatio: own.recordsPerSecond / row.bestRecordsPerSecond.peer,
+    rateRatio: own.recordsPerSecond / kafka.recordsPerSecond,
     cpuMicros: own.cpuMicros,
-    cpuRatio: own.cpuMicros / row.bestCpuMicros.peer,
+    cpuRatio: own.cpuMicros / kafka.cpuMicros,
     memory: own.memoryMiB,
     peerMemory: peer.memoryMiB,
     memoryRatio: own.memoryMiB / peer.memoryMiB,
     warmUpRounds: row.warmUpRounds,
   };
   return Object.entries(figures).map(([name, value]) => [`${row.row} ${name}`, value]);
-}
-
-/** A round of reading is short, and the machine's speed drifts. So each run compares two rounds that follow each other. */
-function reading({ runs, maxWarmUp, isSmall }: Options): Measurement {
-  const command = `npm run bench -- kafka --rows consume --rounds ${runs} --max-warm-up ${isSmall ? 0 : maxWarmUp}`;
-  const run = (): Iterable<Run> =>
-    (reportOf(command) as { readonly results: readonly KafkaRow[] }).results.flatMap((row) =>
-      row.pairs.map(([own, peer]) => ({
-        'consume isWarm': Number(row.isWarm),
-        'consume rate': own.recordsPerSecond,
-        'consume rateRatio': own.recordsPerSecond / peer.recordsPerSecond,
-        'consume cpuMicros': own.cpuMicros,
-        'consume cpuRatio': own.cpuMicros / peer.cpuMicros,
-        'consume warmUpRounds': row.warmUpRounds,
-      })),
-    );
-  return { command, run };
 }
 
 function failover({ runs }: Options): Measurement {

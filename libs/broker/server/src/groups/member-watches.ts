@@ -37,12 +37,12 @@ export class MemberWatches {
   }
 
   /** Starts or prolongs the watch of a member whose heartbeat the group has accepted. */
-  onHeartbeat({ groupId, memberId }: Member, address: ListenerAddress): void {
-    const key = keyOf({ groupId, memberId });
+  onHeartbeat(member: Member, address: ListenerAddress): void {
+    const key = keyOf(member);
     const known = this.#watched.get(key);
     if (known === undefined && this.#watched.size >= MAX_WATCHED_MEMBERS) return;
     known?.cancelExpiry();
-    const watch = known?.watch ?? this.#watch(key, { groupId, memberId }, address);
+    const watch = known?.watch ?? this.#watch(key, member, address);
     watch.signOfLife();
     this.#watched.set(key, { watch, cancelExpiry: this.#options.timers.schedule(WATCH_MS, () => this.#end(key)) });
   }
