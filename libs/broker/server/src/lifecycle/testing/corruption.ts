@@ -1,5 +1,5 @@
 import { batchesIn, batchLastOffset, isBatchCrcValid } from '@seatlog/kafka-protocol';
-import { NO_LEADER } from '@seatlog/metadata-quorum';
+import { isReplicaOffline, NO_LEADER } from '@seatlog/metadata-quorum';
 import type { SeededRandom } from '@seatlog/runtime/testing';
 import type { ClusterChecker } from './cluster-checker.ts';
 import type { Machine } from './machine.ts';
@@ -59,6 +59,9 @@ export class Corruption {
     const victim = this.#victim;
     if (victim === null) return true;
     if (this.#checker.replica(victim.node.id, TOPIC, PARTITION) === undefined) return false;
+    // A repair begins by cutting the log. The damaged batch is gone then, but the replica still lacks its records.
+    const image = this.#checker.partitions.get(NAME)?.image;
+    if (image !== undefined && isReplicaOffline(image, victim.node.id)) return false;
     const batches = segmentsOf(victim).flatMap((path) => [...batchesIn(victim.node.files.readFile(path))]);
     if (!batches.every((batch) => isBatchCrcValid(batch))) return false;
     Object.assign(this.#checker.partitions.get(NAME) ?? {}, { damagedEnd: 0 });
