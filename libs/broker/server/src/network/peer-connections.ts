@@ -2,7 +2,7 @@ import type { Api } from '@seatlog/kafka-protocol';
 import type { Peer, PeerChannel, PeerChannelLimits, PeerChannelOptions, PeerOutcome } from './peer-channel.ts';
 import { PeerConnection } from './peer-connection.ts';
 
-const DEFAULT_LIMITS: PeerChannelLimits = {
+export const DEFAULT_LIMITS: PeerChannelLimits = {
   connectTimeoutMs: 10_000,
   reconnectBackoffMs: 50,
   reconnectBackoffMaxMs: 1000,

@@ -8,6 +8,7 @@
 import assert from 'node:assert/strict';
 import { apis } from '@seatlog/kafka-protocol';
 import { SeededRandom } from '@seatlog/runtime/testing';
+import { DEFAULT_LIMITS } from '../../network/peer-connections.ts';
 import { type CoordinatorNemesis, MAX_DELAY_MS } from '../../transactions/testing/nemesis.ts';
 import { type SeedOptions, type SeedResult, SeedRun } from '../../transactions/testing/seed-run.ts';
 import { BROKERS, LAG_TIME_MS, TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
@@ -97,7 +98,8 @@ function haveLeaderOffsets(cluster: TransactionCluster): boolean {
 async function verifyQuietFollowers(cluster: TransactionCluster, traffic: Traffic): Promise<void> {
   const countEvictions = (): number =>
     BROKERS.reduce((sum, id) => sum + (cluster.services(id)?.fetchSessions.evictionCount ?? 0), 0);
-  await cluster.advance(LAG_TIME_MS);
+  // A leader that began to connect to the controller during a cut cannot change its ISR until that attempt has failed.
+  await cluster.advance(DEFAULT_LIMITS.connectTimeoutMs);
   const evictions = countEvictions();
   await cluster.advance(LAG_TIME_MS);
   const { leaderId, isr } = cluster.replica('in');
