@@ -22,6 +22,8 @@ export default defineConfig({
   test: {
     ...unitTests.test,
     include: JSON.parse(process.env['MUTATION_TESTS'] ?? '[]') as string[],
+    // That test checks the types of the sources, and Stryker's switches between the mutants have none.
+    exclude: [...(unitTests.test?.exclude ?? []), '**/what-to-copy.test.ts'],
     sequence: { sequencer: NearestFirstSequencer },
   },
 });
