@@ -1,5 +1,6 @@
 # From 6 to 12 partitions, half of the keys move, so a later record of a seat can overtake an earlier one. The booking
 # rules therefore remember a cancellation that arrives before its purchase, and reject a record with an old seat epoch.
+# Not measured: the seat projector, and a long `METADATA_MAX_AGE_MS`.
 question: Can partitions be added during a sale?
 fault: add-partitions:12
 workers: 2

@@ -1,6 +1,7 @@
 # Records are in order only within a partition. The keys `section` and `event` keep the order per seat, but limit how
 # many workers can share a sale. With `user`, a purchase could overtake the cancellation of the previous buyer. The seat
 # lock prevents that, because the worker frees a seat in Redis only after it has stored the cancellation.
+# Not measured: the throughput of a hot partition, and a seat lock that expires or is lost while the workers lag.
 question: What if the key of a record were the section, the event or the user instead of the seat?
 key: [seat, section, event, user]
 workers: 2

@@ -1,5 +1,6 @@
 # The worker stores a batch in one transaction, and then commits its offsets. If it dies between the two, the records
 # are delivered again, and its successor finds their reservation ids in the database. Buyers wait, but none fails.
+# Not measured: a worker that never returns, and side effects outside the database.
 question: What happens to records whose worker dies before it has committed their offsets?
 fault: kill-worker:3
 rate: 30

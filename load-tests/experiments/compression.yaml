@@ -1,6 +1,6 @@
 # The producer compresses each batch as a whole, and the broker stores and serves the compressed bytes. That saves most
 # of the bytes of reservation events, and almost none of random data. Without a network to relieve, it only costs time.
-# Decompression in consumers is not measured.
+# Not measured: a disk that is slower than the codec, and decompression in consumers.
 question: Does compression pay off?
 compression: [none, gzip, snappy, lz4, zstd]
 payload: [events, random]

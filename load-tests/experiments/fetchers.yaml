@@ -2,6 +2,7 @@
 # fetcher, and more fetchers make the requests smaller. The kept run shows such brokers: to repeat it, add
 # `--broker max.incremental.fetch.session.cache.slots=0`. By default, sessions leave out the unchanged partitions
 # (KIP-227), so many partitions alone are no reason for more fetchers.
+# Not measured: a long round trip, where one fetch at a time limits the throughput.
 question: One fetcher copies all partitions from a leader. When is that not enough?
 partitions: [10, 100, 1000]
 broker:

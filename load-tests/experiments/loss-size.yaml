@@ -1,5 +1,6 @@
 # acks=1 loses the records since the last fetch of the next leader. That is at most the rate times the duration of a
 # fetch cycle, and half of that on average. A cycle includes waiting for a core, so a busy machine loses more.
+# Not measured: limited bandwidth, with which the lag would keep growing.
 question: How many records does acks=1 lose?
 acks: [1, all]
 rate: [1000, 5000]

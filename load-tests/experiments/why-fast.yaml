@@ -1,6 +1,7 @@
 # The first row has every technique on, and the next five switch one off. The seventh has all off, and the rest switch
 # one on. Batching matters most, because it divides every cost per request, including a sync. Compression and partitions
 # pay off only with a network and several machines.
+# Not measured: the read path, and random writes, which the log cannot do.
 question: Which technique adds most to the speed of a broker?
 cells:
   # Every technique on, and then each one off.

@@ -1,6 +1,7 @@
 # On Linux, the broker sends large reads with `sendfile`, as Kafka does. `copy` is `seatlog.fetch.zero.copy=false`.
 # A part of the saving comes from skipping the checksums, which `copy-unchecked` shows. `tail-cache` is the path of
 # small reads by a consumer that keeps up.
+# Not measured: the disk, because all files are in the page cache.
 question: How much CPU time does zero-copy save?
 level: storage
 task: fetch

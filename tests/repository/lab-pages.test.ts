@@ -42,8 +42,8 @@ ${NOTE}
 
 \`seatlog lab run NAME\` repeats an experiment. Each page shows a kept run, whose full report is
 \`seatlog lab report load-tests/experiments/NAME\`. Figures are medians, with their range in brackets. A table omits the
-kinds of damage that never occurred. Read [the limits of the lab](../../docs/experiments.md#limits) and
-[what each experiment leaves out](../../docs/reference/not-measured.md) before you quote a figure.
+kinds of damage that never occurred. Read [the limits of the lab](../../docs/experiments.md#limits) before you quote
+a figure.
 
 | name | question |
 | --- | --- |
