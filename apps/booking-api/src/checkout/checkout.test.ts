@@ -3,6 +3,7 @@ import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { ProviderUnavailableError } from '@seatlog/payments';
 import { SeatLock } from '@seatlog/seat-lock';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { SessionlessResponses } from '../session/sessionless-responses.ts';
 import {
   apiFixture,
   EVENT,
@@ -54,6 +55,7 @@ describe('POST /events/:id/reservations', () => {
     expect(await stateOf(1)).toMatchObject({ state: 'HELD' });
     expect(fixture.log.find((line) => line['msg'] === 'reservation accepted')).toMatchObject({
       orderId,
+      resumed: false,
     });
   });
 
@@ -229,6 +231,17 @@ describe('POST /events/:id/reservations', () => {
     expect([fixture.publisher.calls, fixture.payments.authorized.length]).toEqual([1, 1]);
     expect((await reserve(fixture.app, { seats: [seat(3)] })).body['code']).toBe('IDEMPOTENCY_MISMATCH');
     expect((await reserve(fixture.app, { userId: 'bob' })).body['code']).toBe('SEAT_TAKEN');
+  });
+
+  it('asks for a former response only if the seats look taken, and replays it', async () => {
+    using complete = vi.spyOn(fixture.app.get(SeatLock), 'complete');
+    using find = vi.spyOn(SessionlessResponses.prototype, 'find');
+    const first = await reserve(fixture.app);
+    expect(find).not.toHaveBeenCalled();
+    find.mockResolvedValueOnce(complete.mock.calls[0]?.[1] ?? null);
+    const again = await reserve(fixture.app, { key: 'key-2', userId: 'bob' });
+    expect(again).toMatchObject({ status: 202, body: first.body, headers: { 'idempotency-replayed': 'true' } });
+    expect([fixture.publisher.calls, fixture.payments.authorized.length]).toEqual([1, 1]);
   });
 
   it('F62: responds 503 with Retry-After while Redis is unavailable', async () => {

@@ -1,7 +1,8 @@
-import type { PaymentEvent } from '@seatlog/booking';
+import { type PaymentEvent, reservationIdOf } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { created, databaseFixture, orderOf } from '../testing/database-fixture.ts';
+import { cancelled, created, databaseFixture, NOW, orderOf, seat } from '../testing/database-fixture.ts';
+import { readOrder } from './read-order.ts';
 import { recordOutcomes, replayReservationEvents } from './replay-reservation-events.ts';
 
 describe.each(['has', 'lacks'])('a published ending of an order that the backup %s', (backup) => {
@@ -28,5 +29,91 @@ describe.each(['has', 'lacks'])('a published ending of an order that the backup 
     }
     const event = await database.selectFrom('events').select('cancelled_at').executeTakeFirstOrThrow();
     expect(event.cancelled_at !== null).toBe(isCancelled);
+  });
+});
+
+describe('a replay', () => {
+  const fixture = fixtureOfSuite(databaseFixture);
+  beforeEach(async () => {
+    await fixture.reset();
+    for (const table of ['published_outcomes', 'admissions', 'undone_admissions'] as const)
+      await fixture.database.deleteFrom(table).execute();
+  });
+
+  const [ann, bob] = [orderOf('ann', 1, 1, 2), orderOf('bob', 2, 1)];
+  const reservation_id = reservationIdOf(ann.orderId, seat(1));
+  const publish = (type, { orderId }, seats?) =>
+    recordOutcomes(fixture.database, [{ type, orderId, occurredAt: NOW, seats } as PaymentEvent]);
+  const replay = (...events) =>
+    replayReservationEvents(
+      fixture.database,
+      events.map((event, offset) => ({ event, source: { partition: 0, offset } })),
+      { now: NOW },
+    );
+  const stateOf = async ({ orderId }) => {
+    const order = await readOrder(fixture.database, orderId);
+    return [order?.status, ...(order?.seats.map(({ reason }) => reason) ?? [])];
+  };
+
+  it('T19: gives a published confirmation its seat, and ends the whole order that the backup has there', async () => {
+    await fixture.apply(...created(ann));
+    await publish('CaptureRequested', bob, [{ seatId: seat(1) }]);
+    await replay(...created(bob));
+    expect([await stateOf(ann), await stateOf(bob)]).toEqual([
+      ['CANCELLED', 'OPERATOR', 'OPERATOR'],
+      ['CONFIRMED', null],
+    ]);
+  });
+
+  it('T19: also does so for a confirmation that names no seats', async () => {
+    await fixture.apply(...created(ann));
+    await publish('CaptureRequested', bob);
+    await replay(...created(bob));
+    expect(await stateOf(bob)).toEqual(['CONFIRMED', null]);
+  });
+
+  it.each(['ReturnRequested', 'PaymentReturned'])('T19: does not take %s for a confirmation', async (type) => {
+    await fixture.apply(...created(ann));
+    await publish(type, bob);
+    await replay(...created(bob));
+    expect([await stateOf(ann), await stateOf(bob)]).toEqual([
+      ['CONFIRMED', null, null],
+      ['REJECTED', 'SEAT_SOLD'],
+    ]);
+  });
+
+  it('T19: keeps a seat for the later order whose confirmation was published', async () => {
+    await publish('CaptureRequested', bob, [{ seatId: seat(1) }]);
+    await replay(...created(ann));
+    expect((await stateOf(ann))[0]).toBe('REJECTED');
+    await replay(...created(bob));
+    expect(await stateOf(bob)).toEqual(['CONFIRMED', null]);
+  });
+
+  it.each(['has', 'lacks'])('T19: ends an order that the backup %s for its published reason', async (backup) => {
+    if (backup === 'has') await fixture.apply(...created(bob));
+    await publish('ReturnRequested', bob, [{ seatId: seat(1), reason: 'OPERATOR' }]);
+    if (backup === 'lacks') await replay(...created(bob));
+    expect(await stateOf(bob)).toEqual(['CANCELLED', 'OPERATOR']);
+  });
+
+  it('T19: refuses a cancellation again if a ticket has been admitted', async () => {
+    const admission = { reservation_id, scan_id: 'scan', gate: 'east', admitted_at: new Date(NOW) };
+    await fixture.database.insertInto('admissions').values(admission).execute();
+    await replay(...created(ann), ...cancelled(ann));
+    expect((await stateOf(ann))[0]).toBe('CONFIRMED');
+  });
+
+  it.each([
+    ['before', NOW + 500, 'CANCELLED'],
+    ['after', NOW + 1500, 'CONFIRMED'],
+  ])('T19: repeats the outcome of a cancellation if an admission was undone %s it', async (_, undoneAt, status) => {
+    const undone = { reservation_id, gate: 'east', admitted_at: new Date(NOW), undone_at: new Date(undoneAt) };
+    await fixture.database
+      .insertInto('undone_admissions')
+      .values(undone as never)
+      .execute();
+    await replay(...created(ann), ...cancelled(ann));
+    expect((await stateOf(ann))[0]).toBe(status);
   });
 });

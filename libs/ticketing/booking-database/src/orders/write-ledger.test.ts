@@ -16,6 +16,12 @@ it('T3: reports a concurrent change if another worker has sold the seat since it
   await expect(written).rejects.toThrow(ConcurrentChangeError);
 });
 
+it('does not take another error of the database for a concurrent change', async () => {
+  await using fixture = await databaseFixture();
+  await fixture.refuse('reservations', "user_id = 'ann'");
+  await expect(fixture.apply(...created(orderOf('ann', 1, 1)))).rejects.toThrow(/violates check constraint "refused"/);
+});
+
 it('stores every field of an order, whether it has one seat or several', async () => {
   await using fixture = await databaseFixture();
   for (const order of [orderOf('ann', 1, 1), orderOf('bob', 1, 2, 3)]) {
