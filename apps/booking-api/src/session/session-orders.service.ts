@@ -41,7 +41,8 @@ export class SessionOrdersService {
     // Tickets stay available while Redis is down.
     const tokens = await this.checkouts.readRecent(sessionId, 'orders').catch(() => []);
     const recent = tokens.flatMap((token) => verifyStatusToken(token, acceptedSecrets(this.configuration)) ?? []);
-    const recorded = await this.orders.readSessionOrders({ sessionId, limit: MAX_LISTED_ORDERS });
+    const orderIds = recent.map(({ orderId }) => orderId);
+    const recorded = await this.orders.readSessionOrders({ sessionId, orderIds, limit: MAX_LISTED_ORDERS });
     const waiting = recent
       .filter(({ orderId }) => !recorded.some((order) => order.orderId === orderId))
       .map((order) => ({ ...order, status: 'PENDING' as const, endedSeatIds: [] as readonly string[] }));

@@ -13,6 +13,7 @@ it('P16: a session lists its orders before the database has them, and after Redi
     { orderId, token, status: 'PENDING', eventName: 'Spring Gala' },
   ]);
   expect(fixture.publisher.written[0]).toMatchObject({ sessionId: readSessionOrders.mock.lastCall?.[0].sessionId });
+  expect(readSessionOrders.mock.lastCall?.[0].orderIds).toEqual([fixture.publisher.written[0]?.orderId]);
   expect(await list(sessionHeader('bob'))).toEqual([]);
   expect(await list({})).toMatchObject({ code: 'SESSION_REQUIRED' });
 

@@ -1,6 +1,6 @@
 import type { OrderStatus, PlacedOrder } from '@seatlog/booking';
 import type { BookingDatabase } from '../connection/database.ts';
-import { arrayOf } from '../connection/expressions.ts';
+import { anyOf, arrayOf } from '../connection/expressions.ts';
 
 export interface SessionOrder extends PlacedOrder {
   readonly status: OrderStatus;
@@ -10,6 +10,8 @@ export interface SessionOrder extends PlacedOrder {
 
 export interface SessionOrdersQuery {
   readonly sessionId: string;
+  /** Further orders of the session. A row has no session if a cancellation, or a loss of the log, has created it. */
+  readonly orderIds: readonly string[];
   readonly limit: number;
 }
 
@@ -26,7 +28,7 @@ export function readSessionOrders(database: BookingDatabase, query: SessionOrder
         .where('reservations.status', '<>', 'CONFIRMED');
       return arrayOf(ended).as('endedSeatIds');
     })
-    .where('session_id', '=', query.sessionId)
+    .where((eb) => eb('session_id', '=', query.sessionId).or('id', '=', anyOf(query.orderIds)))
     .orderBy('created_at', 'desc')
     .orderBy('id')
     .limit(query.limit)
