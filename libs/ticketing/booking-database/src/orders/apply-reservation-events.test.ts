@@ -148,6 +148,25 @@ describe('applying reservation events', () => {
     expect(await outbox()).toHaveLength(1);
   });
 
+  it('ignores the cancellation of a ticket that has been admitted', async () => {
+    const order = orderOf('inside', 1, 1);
+    await fixture.apply(...created(order));
+    await fixture.database
+      .updateTable('reservations')
+      .set({ admitted_at: new Date(NOW) })
+      .execute();
+    await fixture.apply(...cancelled(order));
+    expect(await statusOf(order)).toEqual({ status: 'CONFIRMED', seats: ['CONFIRMED'] });
+  });
+
+  it('stores the trace of an order with its messages', async () => {
+    const traceContext = { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01` };
+    const events = created(orderOf('ann', 1, 1)).map((event) => ({ event, source: null, traceContext }));
+    await applyReservationEvents(fixture.database, events, { now: NOW });
+    const messages = await fixture.database.selectFrom('outbox').select('trace_context').execute();
+    expect(messages).toEqual([{ trace_context: traceContext }]);
+  });
+
   it('ignores a cancellation by another user', async () => {
     const order = orderOf('ann', 1, 1);
     await fixture.apply(...created(order));
