@@ -1,3 +1,4 @@
+import type { ReservationEvent } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, EVENT, orderOf, seat } from '../testing/database-fixture.ts';
@@ -7,13 +8,14 @@ describe('locking what a batch affects', () => {
   const fixture = fixtureOfSuite(databaseFixture);
   beforeEach(() => fixture.reset());
 
-  const lock = (...events) => fixture.database.transaction().execute((transaction) => lockLedger(transaction, events));
+  const lock = (...events: ReservationEvent[]) =>
+    fixture.database.transaction().execute((transaction) => lockLedger(transaction, events));
 
   it('stores an order early only if another worker may have its other seats', async () => {
     const [whole, shared] = [orderOf('ann', 1, 1, 2), orderOf('bob', 1, 3, 4)];
-    const { orders } = await lock(...created(whole), created(shared)[0]);
+    const { orders } = await lock(...created(whole), created(shared)[0]!);
     expect(orders).toMatchObject([{ orderId: shared.orderId, status: 'PENDING' }]);
-    expect((await lock(created(shared)[1])).orders).toEqual(orders);
+    expect((await lock(created(shared)[1]!)).orders).toEqual(orders);
   });
 
   it('does not offer a seat to an order in another currency, but lets such an order be cancelled', async () => {
@@ -26,9 +28,12 @@ describe('locking what a batch affects', () => {
   it('reads the live and the latest reservation of a seat, and all those of an order', async () => {
     const [old, live, latest] = [orderOf('ann', 1, 1), orderOf('bob', 2, 1, 2), orderOf('cy', 3, 1)];
     await fixture.apply(...created(old), ...cancelled(old), ...created(live), ...created(latest));
-    const read = async (event) => [...(await lock(event)).reservations].map((r) => `${r.userId} ${r.seatId}`);
-    expect(new Set(await read(created(orderOf('dee', 4, 1))[0]))).toEqual(new Set([`bob ${seat(1)}`, `cy ${seat(1)}`]));
-    expect(new Set(await read(cancelled(live)[1]))).toEqual(new Set([`bob ${seat(1)}`, `bob ${seat(2)}`]));
+    const read = async (event: ReservationEvent) =>
+      [...(await lock(event)).reservations].map((r) => `${r.userId} ${r.seatId}`);
+    expect(new Set(await read(created(orderOf('dee', 4, 1))[0]!))).toEqual(
+      new Set([`bob ${seat(1)}`, `cy ${seat(1)}`]),
+    );
+    expect(new Set(await read(cancelled(live)[1]!))).toEqual(new Set([`bob ${seat(1)}`, `bob ${seat(2)}`]));
   });
 
   it('tells blocked seats and cancelled events', async () => {

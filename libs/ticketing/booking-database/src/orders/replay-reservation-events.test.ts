@@ -1,4 +1,4 @@
-import { type PaymentEvent, reservationIdOf } from '@seatlog/booking';
+import { type PaymentEvent, type PlacedOrder, type ReservationEvent, reservationIdOf } from '@seatlog/booking';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { cancelled, created, databaseFixture, NOW, orderOf, seat } from '../testing/database-fixture.ts';
@@ -42,15 +42,15 @@ describe('a replay', () => {
 
   const [ann, bob] = [orderOf('ann', 1, 1, 2), orderOf('bob', 2, 1)];
   const reservation_id = reservationIdOf(ann.orderId, seat(1));
-  const publish = (type, { orderId }, seats?) =>
+  const publish = (type: string, { orderId }: PlacedOrder, seats?: object[]) =>
     recordOutcomes(fixture.database, [{ type, orderId, occurredAt: NOW, seats } as PaymentEvent]);
-  const replay = (...events) =>
+  const replay = (...events: ReservationEvent[]) =>
     replayReservationEvents(
       fixture.database,
       events.map((event, offset) => ({ event, source: { partition: 0, offset } })),
       { now: NOW },
     );
-  const stateOf = async ({ orderId }) => {
+  const stateOf = async ({ orderId }: PlacedOrder) => {
     const order = await readOrder(fixture.database, orderId);
     return [order?.status, ...(order?.seats.map(({ reason }) => reason) ?? [])];
   };
@@ -109,10 +109,7 @@ describe('a replay', () => {
     ['after', NOW + 1500, 'CONFIRMED'],
   ])('T19: repeats the outcome of a cancellation if an admission was undone %s it', async (_, undoneAt, status) => {
     const undone = { reservation_id, gate: 'east', admitted_at: new Date(NOW), undone_at: new Date(undoneAt) };
-    await fixture.database
-      .insertInto('undone_admissions')
-      .values(undone as never)
-      .execute();
+    await fixture.database.insertInto('undone_admissions').values(undone).execute();
     await replay(...created(ann), ...cancelled(ann));
     expect((await stateOf(ann))[0]).toBe(status);
   });
