@@ -32,7 +32,7 @@ x-health: &health
 # Run `docker compose build` before you first start any other service alone.
 x-ticketing: &ticketing
   <<: *process
-  image: seatlog-ticketing:0.16.0
+  image: seatlog-ticketing:0.17.0
   pull_policy: never
   # A service with `volumes` of its own must repeat this one, or it cannot log in to the stores.
   entrypoint: [bash, /app/with-passwords.sh]
@@ -50,7 +50,7 @@ x-ticketing: &ticketing
 # There are no `ulimits`, because a container does not start if it asks for more open files than the engine may have.
 x-broker: &broker
   <<: *process
-  image: seatlog-broker:0.16.0
+  image: seatlog-broker:0.17.0
   pull_policy: never
   # The stagehand lets the control room pause and kill the program after it. A public shop runs that program alone.
   command: [node, libs/platform/local-stack/src/stagehand/main.ts, 'stage:8090', broker, --no-memory-reducer, apps/broker/src/main.ts]
@@ -339,7 +339,7 @@ services:
     <<: *ticketing
     # All replication passes through this container, and it also runs the buyers of a spike.
     cpu_shares: 3072
-    image: seatlog-tools:0.16.0
+    image: seatlog-tools:0.17.0
     build: { context: ., dockerfile: infra/docker/Dockerfile, target: tools }
     command: [node, --env-file-if-exists=/var/lib/seatlog/secrets/operator.env, apps/demo/src/compose/main.ts]
     environment:
@@ -367,7 +367,7 @@ services:
     # The fans of a load test run here. With the usual share, they would stall, and then all order at once.
     cpu_shares: 12288
     profiles: [tools]
-    image: seatlog-tools:0.16.0
+    image: seatlog-tools:0.17.0
     pull_policy: never
     restart: 'no'
     # The entry point changes to the owner of this folder.
@@ -424,7 +424,7 @@ services:
   # Writes a backup into ./backups every day, and is unhealthy without a recent one. Only a public shop runs it.
   backup:
     <<: *ticketing
-    image: seatlog-tools:0.16.0
+    image: seatlog-tools:0.17.0
     scale: 0
     command: [node, apps/cli/src/backup-service/main.ts, /backups]
     # The program changes to the owner of the folder. The init process needs KILL to stop it then.

@@ -2,7 +2,7 @@
 asyncapi: 3.0.0
 info:
   title: Topics of Seatlog
-  version: 0.16.0
+  version: 0.17.0
   description: Amounts are in minor units, and times in milliseconds since the epoch. Ignore unknown fields.
 defaultContentType: application/json
 servers:

@@ -6,7 +6,7 @@ name: ticket-sale-on-seatlog
 
 services:
   broker:
-    image: seatlog-broker:0.16.0
+    image: seatlog-broker:0.17.0
     pull_policy: never
     environment: { KAFKA_LOG_DIRS: /var/lib/seatlog/broker }
     volumes: !override ['broker-data:/var/lib/seatlog/broker']

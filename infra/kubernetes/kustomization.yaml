@@ -6,5 +6,5 @@ resources: [../kafka/strimzi, ticketing]
 images:
   - name: seatlog-ticketing
     newName: registry.example.com/seatlog-ticketing
-    newTag: 0.16.0
-  - { name: seatlog-tools, newName: registry.example.com/seatlog-tools, newTag: 0.16.0 }
+    newTag: 0.17.0
+  - { name: seatlog-tools, newName: registry.example.com/seatlog-tools, newTag: 0.17.0 }

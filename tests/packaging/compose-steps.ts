@@ -14,7 +14,7 @@ import { sell } from './smoke-sale.ts';
 
 /** All buyers of the smoke sale have one address, and they do not queue. */
 const SALE_VARIABLES = { WAITING_ROOM: 'off', MAX_HELD_SEATS_PER_ADDRESS: '0', MAX_SEATS_PER_SESSION: '0' };
-const LAST_RELEASE = '09d0249e';
+const LAST_RELEASE = 'e3978c50';
 const LARGE_EVENT = 'midsummer-open-air';
 
 interface Step {

@@ -5,9 +5,9 @@ namespace: seatlog
 resources: [../ticketing, ingress.yaml]
 components: [../brokers, ../secure-brokers]
 images:
-  - { name: seatlog-ticketing, newName: registry.example.com/seatlog-ticketing, newTag: 0.16.0 }
-  - { name: seatlog-broker, newName: registry.example.com/seatlog-broker, newTag: 0.16.0 }
-  - { name: seatlog-tools, newName: registry.example.com/seatlog-tools, newTag: 0.16.0 }
+  - { name: seatlog-ticketing, newName: registry.example.com/seatlog-ticketing, newTag: 0.17.0 }
+  - { name: seatlog-broker, newName: registry.example.com/seatlog-broker, newTag: 0.17.0 }
+  - { name: seatlog-tools, newName: registry.example.com/seatlog-tools, newTag: 0.17.0 }
 configMapGenerator:
   - name: ticketing
     behavior: merge

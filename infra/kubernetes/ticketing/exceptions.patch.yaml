@@ -51,7 +51,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: seatlog-tools:0.16.0
+          image: seatlog-tools:0.17.0
           # `doctor` checks the settings of all services.
           envFrom:
             - configMapRef: { name: ticketing }

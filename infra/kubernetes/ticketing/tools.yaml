@@ -80,7 +80,7 @@ spec:
                     matchLabels: { app.kubernetes.io/component: backups }
           containers:
             - name: app
-              image: seatlog-tools:0.16.0
+              image: seatlog-tools:0.17.0
               command: [seatlog, backup, --daily]
               workingDir: /var/lib/seatlog/backups
               env:

@@ -5,12 +5,12 @@ namespace: seatlog-trial
 resources: [namespace.yaml, ../ticketing, stores.yaml, gateway.yaml]
 components: [../brokers]
 images:
-  - { name: seatlog-ticketing, newTag: 0.16.0 }
-  - { name: seatlog-broker, newTag: 0.16.0 }
-  - { name: seatlog-tools, newTag: 0.16.0 }
+  - { name: seatlog-ticketing, newTag: 0.17.0 }
+  - { name: seatlog-broker, newTag: 0.17.0 }
+  - { name: seatlog-tools, newTag: 0.17.0 }
   # The simulated provider and the gateway have one pod each, so a new image here interrupts the sale for some seconds.
   # To upgrade during a sale, keep this tag as it was, and raise it afterwards.
-  - { name: single-pods, newName: seatlog-ticketing, newTag: 0.16.0 }
+  - { name: single-pods, newName: seatlog-ticketing, newTag: 0.17.0 }
 configMapGenerator:
   - name: ticketing
     behavior: merge

@@ -33,7 +33,7 @@ import {
   tlsFailure,
 } from './connection-errors.ts';
 
-const CLIENT_SOFTWARE = { clientSoftwareName: 'seatlog-kafka-client', clientSoftwareVersion: '0.16.0' };
+const CLIENT_SOFTWARE = { clientSoftwareName: 'seatlog-kafka-client', clientSoftwareVersion: '0.17.0' };
 /** Size of the buffer that small responses are read into together. */
 const READ_BYTES = 64 * 1024;
 /** First byte of a TLS alert, with which a TLS listener responds to a request in plain text. */
