@@ -163,13 +163,18 @@ describe('R2: a follower backs off', () => {
     const logLevels = Array.from({ length: 8 }, levels).flat();
     expect(logLevels).toEqual(['debug', 'debug', 'debug', 'debug', 'debug', 'warn', 'debug', 'debug']);
     harness.exchange({ highWatermark: 0, logStartOffset: 0 });
-    expect(levels()).toEqual(['warn']);
+    expect(Array.from({ length: 8 }, levels).flat()).toEqual(logLevels);
   });
 
-  it('after a failed request', ({ harness }) => {
-    harness.fetch();
-    harness.step({ type: 'fetch-failed', requestId: harness.lastRequestId });
-    expect(harness.type).toBe('delayed');
+  it('for a shorter time at first after a failed request, and again after each response', ({ harness }) => {
+    const expectPauseAfterFailure = (pauseMs: number): void => {
+      harness.fetch();
+      harness.step({ type: 'fetch-failed', requestId: harness.lastRequestId });
+      expectPause(harness, pauseMs);
+    };
+    for (const pauseMs of [50, 100, 200, 400, 800, BACKOFF_MS, BACKOFF_MS]) expectPauseAfterFailure(pauseMs);
+    harness.exchange({ highWatermark: 0, logStartOffset: 0 });
+    expectPauseAfterFailure(50);
   });
 });
 

@@ -12,6 +12,7 @@
  *     fetching ──fenced──▶ fenced, until `follow`                                                  R25
  *     fetching, listing-offsets ──any other error──▶ delayed ──backoff──▶ ready                     R2
  *     fetching ──the leader lacks the latest metadata──▶ delayed, with a shorter backoff at first  R2
+ *     fetching, listing-offsets ──the request fails──▶ delayed, in the same way                    R2
  *     fetching ──the log still writes a batch of its time as leader──▶ delayed, in the same way    R2
  *     appending, truncating ──failed──▶ failed, until `follow`
  *
@@ -52,6 +53,7 @@ const METADATA_LAG_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
+/** Also follows a failed request, because a connection that was reset usually opens again at once. */
 const INITIAL_BACKOFF_MS = 50;
 const NO_BATCHES: FetchedBatches = { records: new Uint8Array(0), stoppedBy: null };
 
@@ -141,7 +143,7 @@ export class PartitionFollower {
         else this.#delay(now, effects, this.#nextBackoff());
         break;
       case 'fetch-failed':
-        if (this.#isFetching(event.requestId)) this.#delay(now, effects);
+        if (this.#isFetching(event.requestId)) this.#delay(now, effects, this.#nextBackoff());
         break;
       case 'appended':
         this.#handleAppended(event.outcome, now, effects);
@@ -154,7 +156,7 @@ export class PartitionFollower {
           this.#handleLeaderOffsets(event.logStartOffset, event.logEndOffset, now, effects);
         break;
       case 'leader-offsets-failed':
-        if (this.#isAwaitingOffsets(event.listOffsetsId)) this.#delay(now, effects);
+        if (this.#isAwaitingOffsets(event.listOffsetsId)) this.#delay(now, effects, this.#nextBackoff());
         break;
     }
     return effects;
@@ -215,6 +217,7 @@ export class PartitionFollower {
   #handleFetchResponse(response: FetchedPartition, now: ClockReading, effects: FollowerEffect[]): void {
     switch (response.errorCode) {
       case ErrorCode.NONE:
+        this.#nextBackoffMs = INITIAL_BACKOFF_MS;
         this.#lastLoggedError = ErrorCode.NONE;
         if (response.divergingEpoch.epoch === UNDEFINED_EPOCH) this.#handleBatches(response, now, effects);
         else this.#truncateOnFetchResponse(response, effects);

@@ -100,8 +100,8 @@ describe('R1, R2: a fetch', () => {
   it('waits for the end of the backoff if no other partition is due', ({ harness }) => {
     harness.follow('rep', 0, 1);
     harness.fail('connection refused');
-    expect([harness.sent.length, harness.timers]).toEqual([1, [1000]]);
-    harness.advance(1000);
+    expect([harness.sent.length, harness.timers]).toEqual([1, [50]]);
+    harness.advance(50);
     harness.fireTimer();
     expect(harness.sent).toHaveLength(2);
   });
@@ -112,7 +112,7 @@ describe('R1, R2: a fetch', () => {
     harness.respondTo(['rep-1']);
     expect(harness.partitions()).toEqual(['rep-1']);
     harness.respondToAll({}, 71);
-    expect(harness.timers).toEqual([1000]);
+    expect(harness.timers).toEqual([50]);
   });
 });
 

@@ -13,7 +13,7 @@ export const replicationDefinitions = {
   'replica.fetch.min.bytes': int(1, { min: 0 }, 'Minimum bytes that a follower fetch waits for.'),
   'replica.fetch.max.bytes': int(1_048_576, { min: 0 }, 'Maximum bytes per partition in a follower fetch.'),
   'replica.fetch.response.max.bytes': int(10_485_760, { min: 0 }, 'Maximum bytes of a follower fetch response.'),
-  'replica.fetch.backoff.ms': int(1000, { min: 0 }, 'Backoff of a replica fetcher after an error.'),
+  'replica.fetch.backoff.ms': int(1000, { min: 0 }, 'Maximum backoff of a replica fetcher after an error.'),
   'replica.socket.timeout.ms': int(30_000, { min: 1 }, 'Timeout of the requests of a replica fetcher.'),
   'replica.selector.class': oneOf(
     [LEADER_SELECTOR, RACK_AWARE_SELECTOR],
