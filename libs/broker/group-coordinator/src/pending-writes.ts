@@ -7,7 +7,12 @@
 import type { CommitTransaction, RequestToken } from './events.ts';
 import type { OffsetEntry } from './offsets/committed-offsets.ts';
 import type { OffsetKey } from './offsets/offset-and-metadata.ts';
-import type { CommitOffsetsResponse, DeleteOffsetsResponse } from './responses.ts';
+import type { CommitOffsetsResponse, DeleteOffsetsResponse, LeaveResponse } from './responses.ts';
+
+export interface LeaveRequest {
+  readonly token: RequestToken;
+  readonly response: LeaveResponse;
+}
 
 export type PendingWrite =
   | {
@@ -26,6 +31,8 @@ export type PendingWrite =
       readonly assignments: ReadonlyMap<string, Uint8Array>;
     }
   | { readonly type: 'empty-generation'; readonly groupId: string }
+  /** Members of the stored generation have gone; `request` is null if their sessions have expired. */
+  | { readonly type: 'departure'; readonly groupId: string; readonly request: LeaveRequest | null }
   /** A change of a `ConsumerGroup`, which keeps the delayed requests itself. */
   | { readonly type: 'consumer-group'; readonly groupId: string }
   /** The new id of a static member in a stable group. */

@@ -4,7 +4,7 @@ import { ClassicGroup } from './group/classic-group.ts';
 import { failAssignment, becomeStable, rebalance } from './group/rebalance.ts';
 import { extendSession } from './group/sessions.ts';
 import { revertGroupDeletion, completeGroupDeletion } from './offsets/removal.ts';
-import type { PendingWrites, PendingWrite } from './pending-writes.ts';
+import type { LeaveRequest, PendingWrites, PendingWrite } from './pending-writes.ts';
 import type { GroupMetadataManager } from './group-metadata-manager.ts';
 import type { StepContext } from './step-context.ts';
 import { toCommitError, toGroupError } from './write-errors.ts';
@@ -91,6 +91,7 @@ function apply(state: GroupMetadataManager, write: ShardWrite): void {
       completeGroupDeletion(state, groupId);
       return;
     case 'assignment':
+    case 'departure':
     case 'empty-generation':
     case 'static-rename':
       return;
@@ -108,6 +109,7 @@ function onWriteSucceeded(step: StepContext, state: GroupMetadataManager, write:
     case 'offsets':
       step.respond(write.token, write.responseFor(ErrorCode.NONE));
       return;
+    case 'departure':
     case 'offsets-removed':
       if (write.request !== null) step.respond(write.request.token, write.request.response);
       return;
@@ -148,6 +150,7 @@ function onWriteFailed(step: StepContext, state: GroupMetadataManager, write: Sh
     case 'empty-generation':
       step.warn('the empty generation of a group could not be stored', { groupId: write.groupId, errorCode });
       return;
+    case 'departure':
     case 'offsets-removed':
     case 'group-removed':
       return;
@@ -173,11 +176,19 @@ function respondWithError(step: StepContext, write: ShardWrite, errorCode: numbe
         step.respond(write.token, { type: 'delete-group', errorCode: toGroupError(errorCode) });
       }
       return;
+    case 'departure':
+      if (write.request !== null) respondToUnstoredLeave(step, write.request, toGroupError(errorCode));
+      return;
     case 'assignment':
     case 'empty-generation':
     case 'static-rename':
       return;
   }
+}
+
+/** The members have left at this coordinator, so only the next coordinator needs the request again. */
+function respondToUnstoredLeave(step: StepContext, { token, response }: LeaveRequest, errorCode: number): void {
+  step.respond(token, errorCode === ErrorCode.NOT_COORDINATOR ? { type: 'leave', errorCode, members: [] } : response);
 }
 
 /**

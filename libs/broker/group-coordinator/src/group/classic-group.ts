@@ -37,6 +37,8 @@ export class ClassicGroup {
   joinPhase: JoinPhase | null = null;
   syncDeadline = 0;
   isStoringAssignment = false;
+  /** The last record that was loaded or written; null if there is none. */
+  stored: GroupSnapshot | null = null;
   readonly #staticMembers = new Map<string, string>();
   #state: GroupState = 'Empty';
   #stateTimestamp: number | null;
@@ -48,6 +50,7 @@ export class ClassicGroup {
 
   static fromSnapshot(groupId: string, snapshot: GroupSnapshot): ClassicGroup {
     const group = new ClassicGroup(groupId, snapshot.stateTimestamp);
+    group.stored = snapshot;
     group.generationId = snapshot.generationId;
     group.protocolType = snapshot.protocolType;
     group.protocolName = snapshot.protocolName;

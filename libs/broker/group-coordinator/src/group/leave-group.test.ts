@@ -163,6 +163,74 @@ describe('leaving a group', () => {
     expect(commit.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
   });
 
+  it('F28: does not wait for a member that has left at the previous coordinator', () => {
+    const { harness, ada, bob } = stablePair();
+    bob.leave();
+    harness.failOver();
+    harness.advance(0);
+    expect(ada.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
+    ada.join();
+    expect(ada.acceptGeneration()).toMatchObject({ generationId: 2, members: [{ memberId: ada.memberId }] });
+  });
+
+  it('F28: does not wait again for a member whose session has expired, after any number of failovers', () => {
+    const { harness, ada } = stablePair();
+    harness.advance(9000);
+    ada.heartbeat();
+    harness.advance(1000);
+    const records = harness.log.length;
+    for (let failovers = 0; failovers < 2; failovers++) {
+      harness.failOver();
+      harness.advance(0);
+    }
+    expect(harness.log).toHaveLength(records);
+    ada.join();
+    expect(ada.acceptGeneration().members).toHaveLength(1);
+  });
+
+  it('F28: keeps the session of a static member that has restarted during the rebalance', () => {
+    const harness = new GroupHarness();
+    const [ada, bob, eve] = [harness.member('ada'), harness.member('bob'), harness.member('eve')];
+    stabilize(harness, ada, bob, eve, harness.member('till', { instanceId: 'till-1' }));
+    bob.leave();
+    harness.member('till', { instanceId: 'till-1' }).join();
+    eve.leave();
+    harness.failOver();
+    harness.advance(0);
+    const members = harness.shard.describe('db-writer')?.members ?? [];
+    expect(members.map(({ groupInstanceId }) => groupInstanceId)).toEqual([null, 'till-1']);
+  });
+
+  it('F28: responds to a leave when it is replicated, and sends the member to the next coordinator otherwise', () => {
+    const { harness, ada, bob } = stablePair();
+    const leave = ({ memberId }: { memberId: string }) =>
+      harness.sendRequest({
+        type: 'leave',
+        groupId: 'db-writer',
+        members: [{ memberId, groupInstanceId: null, reason: null }],
+      });
+    harness.holdAppends();
+    const stored = leave(bob);
+    expect(stored.response).toBeUndefined();
+    harness.releaseAppends();
+    expect(stored.response?.errorCode).toBe(ErrorCode.NONE);
+
+    harness.holdAppends();
+    const lost = leave(ada);
+    harness.send({ type: 'resigned' });
+    expect(lost.response?.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
+  });
+
+  it('lets a member leave although too few replicas store that', () => {
+    const { harness, ada, bob } = stablePair();
+    harness.holdAppends();
+    const members = [{ memberId: bob.memberId, groupInstanceId: null, reason: null }];
+    const leave = harness.sendRequest({ type: 'leave', groupId: 'db-writer', members });
+    expect(ada.heartbeat()).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
+    harness.releaseAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
+    expect(leave.response).toMatchObject({ errorCode: ErrorCode.NONE, members: [{ errorCode: ErrorCode.NONE }] });
+  });
+
   it('F28: keeps the members after a failover, and gives each one session timeout to send a heartbeat', () => {
     const { harness, ada, bob } = stablePair();
     harness.failOver();

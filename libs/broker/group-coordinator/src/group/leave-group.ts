@@ -1,9 +1,11 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { LeaveEvent, LeavingMember } from '../events.ts';
+import type { LeaveResponse } from '../responses.ts';
 import type { StepContext } from '../step-context.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { rebalanceAfterRemoval, maybeCompleteJoinPhase, removeMember, removePendingMember } from './rebalance.ts';
 import { hasSessionExpired } from './sessions.ts';
+import { storeDepartures } from './stored-group.ts';
 
 export function leave(step: StepContext, group: ClassicGroup | undefined, event: LeaveEvent): void {
   if (group?.state === 'Dead') {
@@ -20,8 +22,12 @@ export function leave(step: StepContext, group: ClassicGroup | undefined, event:
     if (errorCode === ErrorCode.NONE) left.push(describeLeavingMember(leaving));
     return { memberId: leaving.memberId, groupInstanceId: leaving.groupInstanceId, errorCode };
   });
-  step.respond(event.token, { type: 'leave', errorCode: ErrorCode.NONE, members });
-  if (group === undefined || left.length === 0) return;
+  const response: LeaveResponse = { type: 'leave', errorCode: ErrorCode.NONE, members };
+  if (group === undefined || left.length === 0) {
+    step.respond(event.token, response);
+    return;
+  }
+  storeDepartures(step, group, { token: event.token, response });
   step.info('members left the group', { groupId: group.groupId, members: left.join(', ') });
   rebalanceAfterRemoval(step, group, `members left: ${left.join(', ')}`);
 }
@@ -58,6 +64,7 @@ export function onSessionTimer(step: StepContext, group: ClassicGroup, memberId:
   step.info('removing member: session expired', { groupId: group.groupId, memberId });
   removeMember(step, group, member);
   rebalanceAfterRemoval(step, group, `session of ${memberId} expired`);
+  storeDepartures(step, group, null);
 }
 
 function onPendingMemberTimer(step: StepContext, group: ClassicGroup, memberId: string, deadline: number): void {

@@ -7,7 +7,6 @@
  * replicated the group is Stable.
  */
 import { ErrorCode } from '@seatlog/kafka-protocol';
-import { groupMetadataRecord } from '../records/group-metadata-record.ts';
 import type { StepContext } from '../step-context.ts';
 import {
   respondToDelayedJoin,
@@ -20,6 +19,7 @@ import {
 import type { ClassicGroup } from './classic-group.ts';
 import type { ClassicGroupMember } from './classic-group-member.ts';
 import { endSession, extendSession } from './sessions.ts';
+import { storeGroup } from './stored-group.ts';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
@@ -121,18 +121,8 @@ function becomeEmpty(step: StepContext, group: ClassicGroup): void {
   group.protocolName = null;
   group.transitionTo('Empty', step.wallClockMs);
   step.info('group is empty', { groupId: group.groupId, generation: group.generationId });
-  step.append(
-    [
-      groupMetadataRecord(
-        group.groupId,
-        group.snapshot(() => EMPTY_BYTES),
-      ),
-    ],
-    {
-      type: 'empty-generation',
-      groupId: group.groupId,
-    },
-  );
+  const snapshot = group.snapshot(() => EMPTY_BYTES);
+  storeGroup(step, group, snapshot, { type: 'empty-generation', groupId: group.groupId });
 }
 
 function startSyncPhase(step: StepContext, group: ClassicGroup): void {

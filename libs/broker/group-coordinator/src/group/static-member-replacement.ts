@@ -6,7 +6,6 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import type { JoinEvent } from '../events.ts';
 import type { PendingWrite } from '../pending-writes.ts';
-import { groupMetadataRecord } from '../records/group-metadata-record.ts';
 import type { StepContext } from '../step-context.ts';
 import {
   respondToDelayedJoin,
@@ -19,6 +18,7 @@ import type { ClassicGroup } from './classic-group.ts';
 import { type ClassicGroupMember, settingsFromJoin } from './classic-group-member.ts';
 import { rebalance } from './rebalance.ts';
 import { endSession, extendSession } from './sessions.ts';
+import { storeGroup } from './stored-group.ts';
 
 type StaticRename = Extract<PendingWrite, { type: 'static-rename' }>;
 
@@ -44,23 +44,16 @@ export function replaceStaticMember(
   delayJoin(step, member, event.token);
 
   if (group.state === 'Stable' && group.selectProtocol() === group.protocolName) {
-    step.append(
-      [
-        groupMetadataRecord(
-          group.groupId,
-          group.snapshot((each) => each.assignment),
-        ),
-      ],
-      {
-        type: 'static-rename',
-        groupId: group.groupId,
-        memberId,
-        formerMemberId: previousMember.memberId,
-        generationId: group.generationId,
-        formerLeaderId,
-        supportsSkippingAssignment: event.supportsSkippingAssignment,
-      },
-    );
+    const snapshot = group.snapshot((each) => each.assignment);
+    storeGroup(step, group, snapshot, {
+      type: 'static-rename',
+      groupId: group.groupId,
+      memberId,
+      formerMemberId: previousMember.memberId,
+      generationId: group.generationId,
+      formerLeaderId,
+      supportsSkippingAssignment: event.supportsSkippingAssignment,
+    });
     return;
   }
   rebalance(step, group, `static member ${memberId} replaces ${previousMember.memberId}`);

@@ -1,13 +1,13 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
 import { copyBytes } from '../byte-copy.ts';
 import type { HeartbeatEvent, SyncEvent } from '../events.ts';
-import { groupMetadataRecord } from '../records/group-metadata-record.ts';
 import type { StepContext } from '../step-context.ts';
 import { delaySync, syncErrorResponse, syncSuccessResponse } from './member-responses.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import type { ClassicGroupMember } from './classic-group-member.ts';
 import { removePendingSync } from './rebalance.ts';
 import { extendSession } from './sessions.ts';
+import { storeGroup } from './stored-group.ts';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
@@ -66,11 +66,8 @@ function storeAssignment(step: StepContext, group: ClassicGroup, event: SyncEven
   for (const { memberId, assignment } of event.assignments) {
     if (group.members.has(memberId)) assignments.set(memberId, copyBytes(assignment));
   }
-  const record = groupMetadataRecord(
-    group.groupId,
-    group.snapshot(({ memberId }) => assignments.get(memberId) ?? EMPTY_BYTES),
-  );
-  step.append([record], {
+  const snapshot = group.snapshot(({ memberId }) => assignments.get(memberId) ?? EMPTY_BYTES);
+  storeGroup(step, group, snapshot, {
     type: 'assignment',
     groupId: group.groupId,
     generationId: group.generationId,
