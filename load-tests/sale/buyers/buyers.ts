@@ -19,6 +19,7 @@ import type { SeatsOnSale } from '../venue.ts';
 import type { FansResult } from './fans.ts';
 import type { GeneratorJob, GeneratorPorts } from './generator.ts';
 import { profiles } from './profiles.ts';
+import type { RefusalWatch } from './refusal-watch.ts';
 import type { SeatOrders } from './seat-orders.ts';
 import type { SeatRequest } from './seat-requests.ts';
 import type { GaveUp, Tally } from './tally.ts';
@@ -72,6 +73,8 @@ export interface BuyersOptions extends GeneratorPorts {
   readonly api: BookingApi;
   readonly journal: Pick<Journal, 'write'>;
   readonly tally: Tally;
+  /** Gets each response of the shop to a buyer. */
+  readonly refusals: RefusalWatch;
   /** Once it returns true, buyers who wait give up, and those who think leave. */
   readonly isCalledOff: () => boolean;
   readonly onAccepted: (order: AcceptedOrder) => void;
@@ -116,6 +119,7 @@ export function withClients(
       return Math.max(MIN_RESPONSE_MS, 1000 * (patience - usedSeconds));
     };
     const api = options.api.forBuyer(crowd === 'on' ? responseMs : undefined, (response, request) => {
+      options.refusals.observe(visitor.userId, request, response);
       // That is how a buyer without a session learns that this shop needs one.
       if (mayLackSession && response.body['code'] === 'SESSION_REQUIRED') return;
       if (countResponse(options, response, request)) client.lastFailure = response;

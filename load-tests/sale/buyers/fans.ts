@@ -113,6 +113,7 @@ export class Fans implements Buyers {
         onSeatsBlocked(heldUntil - now);
       },
       onResponse: (step, response, request) => {
+        this.#options.refusals.observe(userId, request, response);
         // A shop may lack a file or its seat map, and the report says so.
         const required = step === 'files' || step === 'seatMap' ? undefined : request;
         lastFailure = countResponse(this.#options, response, required) ? response : undefined;

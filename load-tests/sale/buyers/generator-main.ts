@@ -20,6 +20,7 @@ function createMethods(emit: GeneratorPorts['emit']) {
     stop: () => generator.stop(),
     dismiss: () => generator.dismiss(),
     journal: () => generator.journal,
+    wrongRefusals: () => generator.refusals.violations(),
     // The others need a job with a driver.
     order: (...order: Parameters<DriverCalls['order']>) => driver().order(...order),
     status: (id: string) => driver().status(id),

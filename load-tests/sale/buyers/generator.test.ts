@@ -29,6 +29,8 @@ async function scriptedApi(replies: readonly Reply[]) {
   const connections = new Set<Socket>();
   const server = createServer((request, response) => {
     if (request.url === '/session') return void response.writeHead(201).end('{"session":"id.signature"}');
+    const rows = [{ section: 'S2', row: '1', from: 1, states: '.'.repeat(50) }];
+    if (request.method === 'GET') return void response.writeHead(200).end(JSON.stringify({ rows }));
     connections.add(request.socket);
     void (json(request) as Promise<Pick<Seen, 'seats'>>).then(({ seats }) => {
       const reply = replies[Math.min(seen.length, replies.length - 1)] ?? 'hang up';
@@ -297,6 +299,16 @@ describe('the generator', () => {
       clock.advance(100);
     }
     expect((await run).figures).toMatchObject({ soldOutBuyers });
+  });
+
+  it.each(['off', 'on'] as const)('L3 reports a shop that refuses free seats, with --crowd %s', async (crowd) => {
+    const { url } = await scriptedApi([{ status: 409, code: 'SEAT_TAKEN' }, 'accept']);
+    const { clock, run, generator } = await startGenerator(url, { crowd, rate: 1, patience: 6000 });
+    using _ticks = setInterval(() => clock.advance(500), 20);
+    await run;
+    expect(await generator.refusals.violations()).toEqual([
+      expect.stringMatching(/^In 1 case, the service refused a seat that no other buyer .* seat gala:S2-/),
+    ]);
   });
 
   it('samples a few of the accepted orders', async () => {

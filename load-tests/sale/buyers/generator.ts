@@ -26,6 +26,7 @@ import { Fans, type FansResult } from './fans.ts';
 import { KnownSeats } from './known-seats.ts';
 import { isSpike, parseMix, profiles } from './profiles.ts';
 import { QueueBuyers } from './queue-buyers.ts';
+import { RefusalWatch } from './refusal-watch.ts';
 import { SeatOrders } from './seat-orders.ts';
 import { SeatRequests } from './seat-requests.ts';
 import { shoppers } from './shoppers.ts';
@@ -106,6 +107,7 @@ export interface LoadResult extends TallyResult {
 export class Generator {
   readonly journal: JournalEntry[] = [];
   readonly driver: DriverCalls | undefined;
+  readonly refusals: RefusalWatch;
   readonly #job: GeneratorJob;
   readonly #ports: GeneratorPorts;
   readonly #api: BookingApi;
@@ -156,6 +158,8 @@ export class Generator {
       bankPatienceMs: 1000 * settings.patience,
       onResponse: (response) => void this.#tally.request(response, behaviour.queues),
     });
+    const uncounted = this.#api.forBuyer(undefined, () => undefined);
+    this.refusals = new RefusalWatch(uncounted, ports);
     this.#requests = {
       'warm-up': new SeatRequests(venues['warm-up'].seatIds, behaviour, seed),
       measurement: new SeatRequests(venues.measurement.seatIds, behaviour, seed),
@@ -307,6 +311,7 @@ export class Generator {
       api: this.#api,
       journal: { write: (entry) => void this.journal.push(entry) },
       tally: this.#tally,
+      refusals: this.refusals,
       isCalledOff: () => this.#stoppedAt !== null || this.#hasSaleStalled(),
       onAccepted: (order) => this.#accepted(phase, order),
       onOrder: (result, tookMs, waitedMs, isCancelled) => {

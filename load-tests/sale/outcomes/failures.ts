@@ -34,7 +34,7 @@ export interface Failed {
   readonly retryAfterMs?: number | null;
 }
 
-/** The cases in which a driver says that a seat is taken, and the test knows better. */
+/** The cases in which a driver or the shop says that a seat is taken, and the test knows better. */
 export const WRONG_REFUSALS = {
   free: { reason: 'FREE_SEAT_REFUSED', explanation: 'the service refused a seat that no other buyer of the test had' },
   retry: {

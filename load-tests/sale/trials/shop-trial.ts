@@ -144,7 +144,11 @@ export class ShopTrial extends SaleTrial {
       ...checked,
       captureMs,
       figures: { ...checked.figures, ...figures, ...mails, redeliveredEvents: sum([...this.#redelivered.values()]) },
-      violations: [...checked.violations, ...checkProfile(load, settings, venue.seatIds.length - figures.seatsSold)],
+      violations: [
+        ...checked.violations,
+        ...(await this.generator.call('wrongRefusals')),
+        ...checkProfile(load, settings, venue.seatIds.length - figures.seatsSold),
+      ],
     };
   }
 

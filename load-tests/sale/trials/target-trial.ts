@@ -148,7 +148,10 @@ export class TargetTrial extends SaleTrial {
       for (const order of orders) order.decidedAt &&= stored?.get(order.orderId)?.at ?? order.decidedAt;
     }
     const journal = await this.#writeFiles(orders);
-    const seatMapViolations = await checkSeatMaps(orders, this.#api, settleMs, signal);
+    const seatMapViolations = [
+      ...(await checkSeatMaps(orders, this.#api, settleMs, signal)),
+      ...(await this.generator.call('wrongRefusals')),
+    ];
     if (stores !== undefined) context.onProgress('auditing the stores');
     const outside = outsideVerdict(orders, seatMapViolations);
     const checked = await withFullAudit(outside, stores, { journal, load, settings, signal }, settleMs);
