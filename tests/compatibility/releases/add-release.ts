@@ -84,7 +84,9 @@ async function recordSale({ checkout, work, kept }: Folders, signal: AbortSignal
 
 async function recordServers(stack: RunningStack, kept: string, { hasEventFiles, hasPace }: Features): Promise<void> {
   const { apps, bookingApiUrl, brokers, databaseUrl, redisUrl } = stack.endpoints;
-  const write = (file: string, content: unknown) => writeFileSync(join(kept, file), JSON.stringify(content));
+  // The database of release 0.16.0 has the paths of the event files, which would name a folder of this machine.
+  const write = (file: string, content: unknown) =>
+    writeFileSync(join(kept, file), JSON.stringify(content).replaceAll(kept, '/shop'));
   await using client = createClient({ brokers });
   const events = (await (await fetch(`${bookingApiUrl}/events`)).json()) as Expected['events'];
   const placeLastOrder = hasEventFiles ? await sellOwnEvent(stack.endpoints) : undefined;
