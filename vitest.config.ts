@@ -44,12 +44,18 @@ function filesOfOtherPart(): string[] {
   });
 }
 
+/** These may name the stores of a real shop, so no test and no command that it starts inherits them. */
+const storesOfShell = ['DATABASE_URL', 'REDIS_URL', 'BROKERS'].filter((name) => name in process.env);
+
 const shared = {
   exclude: ['**/node_modules/**', '**/dist/**', ...filesOfOtherPart()],
   maxWorkers,
   execArgv: isQuickRun ? QUICK_NODE_OPTIONS : [],
-  /** One PostgreSQL and one Redis per run, which start when the first test needs them. */
-  globalSetup: ['./libs/testing/test-services/src/vitest-global-setup.ts'],
+  globalSetup: [
+    './tests/provide-brokers.ts',
+    // One PostgreSQL and one Redis per run, which start when the first test needs them.
+    './libs/testing/test-services/src/vitest-global-setup.ts',
+  ],
   /** Files share the modules of a worker. Importing them per file takes two thirds of the CPU time of unit tests. */
   isolate: false,
   /**
@@ -75,6 +81,7 @@ const shared = {
     // Each demo rehearses a few orders. A whole warm-up would take seconds.
     WARM_UP_ORDERS: '10',
     ...sweepSizes,
+    ...Object.fromEntries(storesOfShell.map((name) => [name, ''])),
   },
 };
 

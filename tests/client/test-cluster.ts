@@ -11,6 +11,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createClient, type KafkaClient } from '@seatlog/kafka-client';
 import { startBroker, type BrokerServer, until } from '@seatlog/local-stack';
+import { inject } from 'vitest';
 import { reportLogTails } from '../log-tails.ts';
 
 const DEFAULTS = {
@@ -21,11 +22,11 @@ const DEFAULTS = {
   'group.initial.rebalance.delay.ms': '0',
 };
 
-const EXTERNAL_BROKERS = process.env['BROKERS'];
+const EXTERNAL_BROKERS = inject('brokers');
 const RUN_ID = randomBytes(4).toString('hex');
 
 /** Whether the tests use external brokers, which have their own configuration and are never stopped. */
-export const usesExternalBrokers = EXTERNAL_BROKERS !== undefined && EXTERNAL_BROKERS !== '';
+export const usesExternalBrokers = EXTERNAL_BROKERS !== '';
 
 /** For `describe.skipIf` and `it.skipIf`. Returns true for external brokers, and prints the reason to stderr. */
 export function skipOnExternalBrokers(description: string, reason: string): boolean {

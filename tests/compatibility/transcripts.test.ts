@@ -5,13 +5,13 @@
  */
 import { startBroker } from '@seatlog/local-stack';
 import { fixtureOfSuite, folderOfSuite } from '@seatlog/local-stack/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, inject, it } from 'vitest';
 import { knownDifferences } from './transcripts/known-differences.ts';
 import { readRecording } from './transcripts/recording.ts';
 import { scenarios } from './transcripts/scenarios/index.ts';
 import { Session } from './transcripts/session.ts';
 
-const EXTERNAL_BROKERS = process.env['BROKERS'] ?? '';
+const EXTERNAL_BROKERS = inject('brokers');
 /** Properties that `transcripts/record.ts` requires, as far as the defaults differ. */
 const PROPERTIES = {
   'node.id': '1',

@@ -9,7 +9,7 @@ import { createClient } from '@seatlog/kafka-client';
 import { type BrokerServer, childEnvironment, freePort, repositoryRoot, startBroker } from '@seatlog/local-stack';
 import { demoEvent, ticketingTopics } from '@seatlog/provisioning';
 import { testServices, type TestServices } from '@seatlog/test-services';
-import { folderOfSuite } from '@seatlog/local-stack/testing';
+import { folderOfSuite, folderOfTest } from '@seatlog/local-stack/testing';
 import { startTicketing } from '@seatlog/ticketing-stack';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -131,9 +131,21 @@ describe('the set-up', () => {
     ]);
   });
 
-  it('rebuilds an empty database beside a log with orders, and warns of what only a backup has', async () => {
-    const warningsOf = async (databaseUrl: string) => {
-      const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: databaseUrl });
+  it('refuses a new database beside a running shop that has sold nothing', async () => {
+    await runSetUp(validEnvironment());
+    const empty = await testServices();
+    onTestFinished(() => empty.stop());
+    await using client = createClient({ brokers: broker.address });
+    await using worker = client.consumer({ groupId: 'db-writer', topics: ['reservation-events'] });
+    void worker.run({ handler() {} });
+    await expect.poll(async () => (await client.admin().describeGroups(['db-writer']))[0]?.state).toBe('Stable');
+    const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: empty.databaseUrl });
+    expect([code, JSON.stringify(log.at(-1))]).toEqual([78, expect.stringContaining('db-writer has members')]);
+  });
+
+  it('rebuilds an empty database beside a log with orders only on request, and warns of what only a backup has', async () => {
+    const warningsOf = async (databaseUrl: string, variables = {}) => {
+      const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: databaseUrl, ...variables });
       expect(code).toBe(0);
       return log.filter(({ level }) => level === 'warn').map(({ msg }) => msg);
     };
@@ -143,8 +155,14 @@ describe('the set-up', () => {
     expect(await warningsOf(services.databaseUrl)).toEqual([]);
     const empty = await testServices();
     onTestFinished(() => empty.stop());
+    const { code, log } = await runSetUp({ ...validEnvironment(), DATABASE_URL: empty.databaseUrl });
+    expect([code, JSON.stringify(log.at(-1))]).toEqual([78, expect.stringContaining('REBUILD_DATABASE=true')]);
+    // The second start of the demo shows that the first has created no tables.
+    const demo = { dataDirectory: folderOfTest(), external: { brokers: broker.address }, temporary: true };
+    await expect(startTicketing(demo)).rejects.toThrow('reservation-events has records');
+    await expect(startTicketing(demo)).rejects.toThrow('--rebuild');
     const warning = expect.stringMatching(/names and addresses are missing; `seatlog restore FILE`/);
-    expect(await warningsOf(empty.databaseUrl)).toEqual([warning]);
+    expect(await warningsOf(empty.databaseUrl, { REBUILD_DATABASE: 'true' })).toEqual([warning]);
   });
 
   it('names the session that holds it up, and goes on when that has ended', async () => {

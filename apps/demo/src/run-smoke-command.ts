@@ -1,10 +1,10 @@
-/** Runs the smoke test on separate data, so that it does not affect a running demo. */
+/** Runs the smoke test on separate data, so that it does not affect a running shop. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClusterSecurity, layoutDirectory, print } from '@seatlog/local-stack';
 import { demoEvent } from '@seatlog/provisioning';
-import { externalServices, printProgress, type Stack, startTicketing } from '@seatlog/ticketing-stack';
+import { borrowedServices, printProgress, type Stack, startTicketing } from '@seatlog/ticketing-stack';
 import { abortable, CommandError } from '@seatlog/runtime';
 import type { DemoOptions } from './run-demo.ts';
 import { serviceSettings } from './settings.ts';
@@ -21,7 +21,7 @@ export async function runSmokeCommand(options: SmokeCommandOptions, signal: Abor
   const ignored = Object.keys(serviceSettings());
   if (ignored.length > 0) print(`  ! Ignoring ${ignored.join(', ')}: the smoke test has settings of its own.`);
   if (!options.secure) return runOnNewStack(options, {}, signal);
-  if (externalServices().brokers !== undefined) {
+  if (borrowedServices().brokers !== undefined) {
     throw new CommandError('--secure starts its own brokers. For BROKERS, set KAFKA_SECURITY_PROTOCOL instead.');
   }
   const folder = mkdtempSync(join(tmpdir(), 'seatlog-certificates-'));
@@ -40,7 +40,6 @@ async function runOnNewStack(
   brokerProperties: Readonly<Record<string, string>>,
   signal: AbortSignal,
 ): Promise<number> {
-  const external = externalServices();
   const stack = await startTicketing({
     dataDirectory: options.data ?? layoutDirectory('smoke'),
     fresh: true,
@@ -50,7 +49,7 @@ async function runOnNewStack(
     brokerProperties,
     seatMap: true,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0, rateLimit: options.providerLimit ?? 0 },
-    external,
+    external: borrowedServices(),
     signal,
     onProgress: printProgress,
   });

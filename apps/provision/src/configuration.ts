@@ -27,6 +27,9 @@ export const configurationSchema = z.object({
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),
+  REBUILD_DATABASE: field.boolean
+    .default(false)
+    .describe('Creates the tables beside the topics of a shop that has lost its database and has no backup.'),
   OWN_POSTGRES: ownServer.describe('Set by Compose if DATABASE_URL is set. `without-overlay` is refused.'),
   OWN_REDIS: ownServer.describe('Like OWN_POSTGRES, for REDIS_URL.'),
   OWN_KAFKA: ownServer.describe('Like OWN_POSTGRES, for BROKERS.'),

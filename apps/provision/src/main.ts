@@ -15,6 +15,7 @@ import {
   migrate,
   putEventsOnSale,
   readProvisioning,
+  refuseExistingShop,
 } from '@seatlog/provisioning';
 import { createLogger, exitCodeOf, readConfigurationOrExit } from '@seatlog/service';
 import { configurationSchema } from './configuration.ts';
@@ -30,6 +31,8 @@ const SERVICE = 'provision';
 const MAX_WAIT_MS = 120_000;
 /** Shorter than one attempt to get a lock, so that the watch sees who holds it. */
 const CHECK_EVERY_MS = 250;
+const LOST_DATABASE =
+  'run `seatlog restore FILE`, or set REBUILD_DATABASE=true to rebuild the orders from the log. See docs/recovery.md#if-the-database-is-lost';
 
 const configuration = readConfigurationOrExit(SERVICE, withPublicChecks(SERVICE, configurationSchema));
 const { BROKERS, DATABASE_URL, PUBLIC_SHOP, REPLICATION_FACTOR, SEED_DEMO_EVENT, TOKEN_SECRET_FILE } = configuration;
@@ -74,6 +77,9 @@ try {
   keepChecking();
   if (PUBLIC_SHOP === undefined && (await runStep('the database', () => isMarkedPublic(database)))) {
     throw new PublicDatabaseError();
+  }
+  if (!configuration.REBUILD_DATABASE) {
+    await runStep('the stores', () => refuseExistingShop(DATABASE_URL, () => Promise.resolve(BROKERS), LOST_DATABASE));
   }
   await Promise.all([
     runStep('the database schema', () =>

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { endOrphans, wipeDataDirectory } from '@seatlog/local-stack';
 import { abortable, CommandError, errorMessage } from '@seatlog/runtime';
-import { externalServices } from '@seatlog/ticketing-stack';
+import { borrowedServices } from '@seatlog/ticketing-stack';
 import { type Fingerprint, fingerprint } from '../machine/fingerprint.ts';
 import { capacityGroups } from '../plan/create-plan.ts';
 import { type Plan, type PlannedAttempt, settingsOfCells } from '../plan/plan.ts';
@@ -236,7 +236,7 @@ class Runner {
       plan: this.#plan,
       runDirectory: this.#folder.path,
       dataDirectory,
-      external: externalServices(),
+      external: borrowedServices(),
       signal,
       stopSignal: this.#options.signal,
       onProgress: (message, phase) => this.#emit({ type: 'progress', message, ...(phase && { phase }) }),

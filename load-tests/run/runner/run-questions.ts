@@ -1,4 +1,5 @@
 /** Executes the questions of a study one after the other. The study's folder gets their events, and the only report. */
+import { ClusterInUseError } from '@seatlog/ticketing-stack';
 import type { Plan } from '../plan/plan.ts';
 import type { LabEvent, LabEventBody } from '../run-folder/events.ts';
 import type { RunFolder } from '../run-folder/run-folder.ts';
@@ -37,7 +38,8 @@ export async function executeQuestions(study: RunFolder, options: RunOptions): P
     };
     codes.push(await executeRun(folder, { ...options, study: study.id, onEvent, writeReports }).catch(onError));
     if (options.signal.aborted && folder !== questions.at(-1)) codes.push(ExitCode.INTERRUPTED);
-    if (options.signal.aborted || errors.at(-1) instanceof SetUpError) break;
+    const error = errors.at(-1);
+    if (options.signal.aborted || error instanceof SetUpError || error instanceof ClusterInUseError) break;
   }
   if (isReportDue) codes.push(await options.writeReports(study).then(() => ExitCode.OK, onError));
   const state = codes.includes(ExitCode.INTERRUPTED) ? 'interrupted' : errors.length > 0 ? 'failed' : 'finished';

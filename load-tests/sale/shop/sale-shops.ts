@@ -1,11 +1,9 @@
 /** Provides the shop of each sale: a new one, or the one that the cells of a run share. */
 import { until } from '@seatlog/local-stack';
-import { ticketingTopics } from '@seatlog/provisioning';
 import type { Stack } from '@seatlog/ticketing-stack';
 import type { Settings } from '../../run/plan/settings.ts';
 import type { SubjectContext } from '../../run/runner/subject.ts';
-import { borrowCluster } from './borrowed-cluster.ts';
-import { connectTo, groupsOf } from './order-log.ts';
+import { connectTo } from './order-log.ts';
 import { setSwitches } from './api-switches.ts';
 import { readTour } from '../venue.ts';
 import {
@@ -55,13 +53,9 @@ export class SaleShops implements AsyncDisposable {
       load,
       load?.event === undefined ? undefined : readTour(load.event, eventId, settings.dates, MAX_SEATS),
     );
-    await using starting = new AsyncDisposableStack();
-    const topics = ticketingTopics(1).map(({ name }) => name);
-    starting.use(await borrowCluster(this.#context, topics));
-    const stack = starting.use(await startSaleStack(this.#context, settings, [venues]));
-    const started = starting.move();
+    const stack = await startSaleStack(this.#context, settings, [venues]);
     const applySettings = (): Promise<void> => this.#waitForWorkers(stack, settings.workers);
-    return { stack, venues, sharing: 'none', applySettings, [Symbol.asyncDispose]: () => started.disposeAsync() };
+    return { stack, venues, sharing: 'none', applySettings, [Symbol.asyncDispose]: () => stack.stop() };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -121,11 +115,13 @@ export class SaleShops implements AsyncDisposable {
     return (this.#shared = { stack, venues, workers: settings.workers });
   }
 
-  /** A rebalance must not fall into the measurement. External brokers may still list the workers of earlier sales. */
-  async #waitForWorkers({ endpoints: { brokers }, cluster }: Stack, workers: number): Promise<void> {
-    if (cluster === null) return;
+  /** A rebalance must not fall into the measurement. */
+  async #waitForWorkers({ endpoints: { brokers } }: Stack, workers: number): Promise<void> {
     await using client = connectTo(brokers);
-    const haveJoined = async () => (await groupsOf(client, (members) => members === workers)).includes('db-writer');
+    const haveJoined = async (): Promise<boolean> => {
+      const [group] = await client.admin().describeGroups(['db-writer']);
+      return group?.state === 'Stable' && group.members.length === workers;
+    };
     await until('all workers have their partitions', haveJoined, { signal: this.#context.signal });
   }
 }

@@ -73,10 +73,7 @@ export function createVenues(eventId: string, settings: Settings, load?: LoadPla
   };
 }
 
-/**
- * The brokers, PostgreSQL and Redis are the same for the shop and for a user's own service. `DATABASE_URL` and `REDIS_URL`
- * of the shell do not apply, because they may name the stores of a real shop.
- */
+/** The brokers, PostgreSQL and Redis are the same for the shop and for a user's own service. */
 export function serverOptions(context: SubjectContext, settings: Settings): Omit<StackOptions, 'steps'> {
   const { plan, dataDirectory, external, signal } = context;
   const cells = plan.cells.map((cell) => cell.settings);
@@ -84,7 +81,7 @@ export function serverOptions(context: SubjectContext, settings: Settings): Omit
     dataDirectory,
     fresh: true,
     temporary: true,
-    external: external.brokers === undefined ? {} : { brokers: external.brokers },
+    external,
     signal,
     brokers: settings.brokers,
     proxied: needs(cells, 'proxies'),
@@ -95,7 +92,9 @@ export function serverOptions(context: SubjectContext, settings: Settings): Omit
     syncs: settings.durability === 'synced',
     brokerProperties: brokerTimeouts(settings['session-timeout']),
     onProgress({ step, state, detail }) {
-      if (state === 'started') context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
+      if (step === 'BROKERS') context.onProgress(`! ${detail}`);
+      else if (state === 'started')
+        context.onProgress(detail === undefined ? `preparing ${step}` : `${step}: ${detail}`);
     },
   };
 }

@@ -7,7 +7,6 @@ import { type Service, SET_UP } from '../../run/plan/load-plan.ts';
 import type { Settings } from '../../run/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../run/runner/subject.ts';
 import { serviceProcesses } from '../faults/sale-faults.ts';
-import { borrowCluster } from './borrowed-cluster.ts';
 import { connectTo } from './order-log.ts';
 import { serverOptions } from './sale-stack.ts';
 import type { StartSteps } from './start-steps.ts';
@@ -36,11 +35,8 @@ export class ServiceStack implements AsyncDisposable {
   /** Rejects when a process of the service exits. */
   readonly crash = this.#crash.promise;
   readonly #stopping = new AbortController();
-  #borrowed: AsyncDisposable | null = null;
 
   static async open(context: SubjectContext, settings: Settings, service: Service): Promise<ServiceStack> {
-    const { topic, group } = context.plan.load ?? {};
-    const borrowed = await borrowCluster(context, topic === undefined ? [] : [topic], group);
     const port = await freePort();
     const options = serverOptions(context, settings);
     const brokerProperties = {
@@ -54,9 +50,7 @@ export class ServiceStack implements AsyncDisposable {
     const onProgress: typeof options.onProgress = (progress) =>
       /^(migrations|topics|seed)$/.test(progress.step) || options.onProgress?.(progress);
     const servers = await startServers({ ...options, brokerProperties, onProgress });
-    const stack = new ServiceStack(context, settings, service, servers, port);
-    stack.#borrowed = borrowed;
-    return stack;
+    return new ServiceStack(context, settings, service, servers, port);
   }
 
   constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
@@ -126,7 +120,6 @@ export class ServiceStack implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
     await Promise.all(this.#own.map((process) => process.stop()));
-    await this.#borrowed?.[Symbol.asyncDispose]();
     await this.#servers[Symbol.asyncDispose]();
   }
 

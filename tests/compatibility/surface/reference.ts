@@ -19,8 +19,9 @@ export const UPDATE_REFERENCE = 'npm run reference';
 const OF_TOOLS: Readonly<Record<string, string>> = {
   BROKERS:
     'Cluster of the Kafka commands (default `localhost:9092`). `demo`, `load` and `audit` use it instead of their own.',
-  DATABASE_URL: 'PostgreSQL that `demo`, `audit` and `dead-letters` use instead of their own.',
-  REDIS_URL: 'Redis that `demo` and `audit` use instead of their own.',
+  DATABASE_URL:
+    'PostgreSQL that `demo`, `audit` and `dead-letters` use instead of their own. `demo --smoke` ignores it.',
+  REDIS_URL: 'Redis that `demo` and `audit` use instead of their own. `demo --smoke` ignores it.',
   ALLOW_OTHER_TABLES: 'Allows creating tables in a `DATABASE_URL` that has tables of other applications.',
   OPERATOR_SECRET: 'With it, `load --target` is exempt from the limits per address.',
   WARM_UP_ORDERS: 'A load test with a crowd passes it to the booking API of its temporary shop.',

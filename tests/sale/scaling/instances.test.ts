@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setSwitches } from '@seatlog/load-tests';
 import { startRedisCluster } from '@seatlog/local-stack';
-import { externalServices } from '@seatlog/ticketing-stack';
-import { expect, it, onTestFinished } from 'vitest';
+import { borrowedServices } from '@seatlog/ticketing-stack';
+import { expect, inject, it, onTestFinished } from 'vitest';
 import { SaleStack } from '../faults/sale-stack.ts';
 import { Shop } from '../faults/shop.ts';
 import { fakeClock } from '../../fake-clock.ts';
@@ -19,7 +19,7 @@ it('T33: a sale on three APIs, two projectors, two workers and a Redis Cluster e
   const redis = await startRedisCluster();
   onTestFinished(async () => redis[Symbol.asyncDispose]());
   const appEnvironment = { TOKEN_SECRET, PARTITION_KEY: 'section' };
-  const external = externalServices({ BROKERS: process.env['BROKERS'], REDIS_URL: redis.url });
+  const external = { ...borrowedServices({ BROKERS: inject('brokers') }), redisUrl: redis.url };
   const stack = await SaleStack.start({
     events: [],
     apis: 3,

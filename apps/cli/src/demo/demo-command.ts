@@ -8,7 +8,9 @@ import { harmNames } from '../recovery/backup-commands.ts';
 
 const NOTES = `
 If DATABASE_URL, REDIS_URL or BROKERS is set, that server is used instead of a new one. Tables are created in
-DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.`;
+DATABASE_URL only if the database has no tables of other applications, or if ALLOW_OTHER_TABLES=true.
+A new database is refused beside the topics of an existing shop, unless you add --restore or --rebuild.
+With --smoke, only BROKERS applies, and the test refuses a cluster with the topics of a shop.`;
 
 export function addDemoCommand(program: CommandUnknownOpts, context: Context): void {
   program

@@ -27,7 +27,7 @@ Examples:
 
 Exit code: 0 passed, 1 a check failed, 2 no result or an inconclusive one, 99 a limit was missed, 130 interrupted.
 OPERATOR_SECRET lifts the target's limits per address, and allows --pace. DATABASE_URL, REDIS_URL and BROKERS name its
-stores for the full audit. Without a target, only BROKERS applies, and the test refuses topics that exist there.`;
+stores for the full audit. Without a target, only BROKERS applies, and the test refuses a cluster with a shop's topics.`;
 
 const COMPARE_NOTES = `
 Exit code: 0 not worse, 1 a new loss or failed check, 2 undecided or not comparable, 99 a figure is worse.

@@ -13,6 +13,7 @@ export { summarizeEvent } from './events/event-changes.ts';
 export { readStartPaths, rememberApplied } from './events/file-paths.ts';
 export { demoEvent, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
+export { refuseExistingShop } from './existing-shop.ts';
 export { findLostDatabase } from './lost-database.ts';
 export { concurrentIndexesOf } from './migrating/concurrent-indexes.ts';
 export { migrate, type MigrationPlan, planMigrations, sqlToFinish } from './migrating/migrate.ts';

@@ -29,7 +29,7 @@ export async function findLostDatabase(
       hasTables: false,
       problem: "the database has no tables, but the log has orders, so the buyers' names and addresses are missing",
       remedy:
-        'check DATABASE_URL; if the database is lost, `seatlog restore FILE` brings them back from a backup; without a backup, run provisioning, and the services rebuild the orders from the log',
+        'check DATABASE_URL; if the database is lost, `seatlog restore FILE` brings them back from a backup; without a backup, run provisioning with REBUILD_DATABASE=true, and the services rebuild the orders from the log',
     };
   }
   const time = createdAt.toISOString();
@@ -40,14 +40,18 @@ export async function findLostDatabase(
   };
 }
 
+export async function hasShopTables(database: BookingDatabase): Promise<boolean> {
+  const { rows } = await sql`SELECT WHERE to_regclass('schema_migrations') IS NOT NULL`.execute(database);
+  return rows.length > 0;
+}
+
 /**
  * `hasOnlyOwnOrders`: the database has got past records without ever replaying the log. Older timestamps in the log then
  * come from a wrong clock, a foreign record, or an earlier sale that a demo has skipped.
  */
 async function readOrigin(database: BookingDatabase): Promise<{ createdAt: Date | null; hasOnlyOwnOrders: boolean }> {
   const empty = { createdAt: null, hasOnlyOwnOrders: false };
-  const tables = await sql`SELECT WHERE to_regclass('schema_migrations') IS NOT NULL`.execute(database);
-  if (tables.rows.length === 0) return empty;
+  if (!(await hasShopTables(database))) return empty;
   const { rows } = await sql<{ createdAt: Date; hasOnlyOwnOrders: boolean }>`
     SELECT (SELECT min(applied_at) FROM schema_migrations) AS "createdAt",
       (EXISTS (SELECT FROM orders) OR EXISTS (SELECT FROM log_positions WHERE consumer = 'reservations' AND next_offset > 0))

@@ -12,7 +12,6 @@ export { compareWithLog } from './positions/record-ids.ts';
 export { gapsOf, WORKERS } from './positions/recovery-machine.ts';
 export type { ParkingRules, Transaction } from './positions/parking.ts';
 export { RestoreWatch, type Verdict } from './positions/restore-watch.ts';
-export { skipMissingRecords } from './positions/skip-records.ts';
 export { StoredPosition } from './positions/stored-position.ts';
 export {
   type ConsumerPosition,

@@ -8,6 +8,8 @@ export interface ExternalServices {
   readonly databaseUrl?: string;
   readonly redisUrl?: string;
   readonly brokers?: string;
+  /** The brokers serve a test, which must find them unused and leaves them so. `borrowedServices` sets it. */
+  readonly isBorrowed?: boolean;
 }
 
 const CHECK_TIMEOUT_MS = 10_000;

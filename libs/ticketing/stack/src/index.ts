@@ -1,5 +1,6 @@
 /** The local stack with the tables, topics and events of the ticket shop. */
 export { checkApiCount } from './api-processes.ts';
+export { borrowedServices, ClusterInUseError, refuseClusterInUse } from './borrowed-cluster.ts';
 export { printProgress, startTicketing, type TicketingOptions } from './start-ticketing.ts';
 export { type Servers, startServers } from './start-servers.ts';
 export { upgradeOwnCluster } from './upgrade-cluster.ts';

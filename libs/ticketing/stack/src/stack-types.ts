@@ -42,8 +42,8 @@ export interface StackEndpoints extends ServiceEndpoints {
 
 /** Steps of the application that run between starting the servers and the apps. Each must be idempotent. */
 export interface StackSteps {
-  /** Runs when PostgreSQL is ready. */
-  migrate(endpoints: Pick<ServiceEndpoints, 'databaseUrl'>): Promise<void>;
+  /** Runs when PostgreSQL is ready. `waitForBrokers` returns their addresses after `createTopics`. */
+  migrate(endpoints: Pick<ServiceEndpoints, 'databaseUrl'>, waitForBrokers: () => Promise<string>): Promise<void>;
   /** Runs when the brokers are ready. `replicationFactor` is the number of brokers. */
   createTopics(endpoints: Pick<ServiceEndpoints, 'brokers'> & { readonly replicationFactor: number }): Promise<void>;
   /** Runs after `migrate` and `createTopics`. */

@@ -33,6 +33,7 @@ import {
   waitForAll,
 } from '@seatlog/local-stack';
 import { checkApiCount, planApis } from './api-processes.ts';
+import { borrowCluster } from './borrowed-cluster.ts';
 import type { BrowserUrls } from './browser-urls.ts';
 import { NOTHING_SIMULATED, simulatedFile, writeSimulated } from './simulated.ts';
 import { StackFolder } from './stack-folder.ts';
@@ -54,20 +55,26 @@ export async function startStack(options: StackOptions): Promise<Stack> {
   const dataDirectory = resolve(options.dataDirectory ?? layoutDirectory(layout));
   const folder = StackFolder.claim(dataDirectory);
   const parts = new StackProcesses();
+  let borrowed: AsyncDisposable | undefined;
   const release = async (): Promise<void> => {
     removeStackFile(dataDirectory);
     await parts.stop();
+    await borrowed?.[Symbol.asyncDispose]();
     folder.release();
   };
   try {
     signal?.throwIfAborted();
+    const { external, restores = false } = options;
+    if (external?.isBorrowed && external.brokers !== undefined) {
+      const warn = (detail: string): void => options.onProgress?.({ step: 'BROKERS', state: 'started', detail });
+      borrowed = await borrowCluster(external.brokers, options.steps ? 'shop' : 'service', warn);
+    }
     const report = (detail: string): void => options.onProgress?.({ step: 'PostgreSQL', state: 'started', detail });
     const kept = fresh ? findExternalCluster(dataDirectory) : undefined;
     if (kept !== undefined)
       report(`the database of an earlier release in ${kept} is outside the data folder, so it stays`);
     await folder.prepare(brokers, fresh);
     if (fresh) forgetExternalCluster(dataDirectory);
-    const { external, restores = false } = options;
     if (external?.databaseUrl === undefined) {
       await adoptExternalCluster(dataDirectory, report);
       if (!restores) folder.checkDatabase(external?.brokers !== undefined);
@@ -127,10 +134,11 @@ class StackStarter {
   }
 
   async #startAll(): Promise<StackEndpoints> {
+    const cluster = this.#brokersWithTopics();
     const [databaseUrl, redisUrl, { brokers, brokerHttpUrls }] = await this.#waitForAll([
-      this.#migratedDatabase(),
+      this.#migratedDatabase(async () => (await cluster).brokers),
       this.#redis(),
-      this.#brokersWithTopics(),
+      cluster,
     ]);
     const services = { databaseUrl, redisUrl, brokers };
     const { steps } = this.#options;
@@ -180,7 +188,7 @@ class StackStarter {
     return server.process;
   }
 
-  async #migratedDatabase(): Promise<string> {
+  async #migratedDatabase(waitForBrokers: () => Promise<string>): Promise<string> {
     const { external, ports, durable = true, syncs = durable, temporary = false, steps } = this.#options;
     let databaseUrl = external?.databaseUrl;
     if (databaseUrl === undefined) {
@@ -192,7 +200,7 @@ class StackStarter {
       databaseUrl = server.url;
     }
     const url = databaseUrl;
-    if (steps) await this.#step('migrations', () => steps.migrate({ databaseUrl: url }));
+    if (steps) await this.#step('migrations', () => steps.migrate({ databaseUrl: url }, waitForBrokers));
     return url;
   }
 

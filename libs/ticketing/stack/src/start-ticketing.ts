@@ -6,7 +6,7 @@ import {
   openDatabase,
 } from '@seatlog/booking-database';
 import { readDemoEvents } from '@seatlog/event-files';
-import { createClient, securityFromEnvironment } from '@seatlog/kafka-client';
+import { securityFromEnvironment } from '@seatlog/kafka-client';
 import { print } from '@seatlog/local-stack';
 import {
   applyAtStart,
@@ -15,9 +15,9 @@ import {
   migrate,
   putEventsOnSale,
   putOnSale,
+  refuseExistingShop,
   type StartFiles,
 } from '@seatlog/provisioning';
-import { databaseConsumers, PositionRepository, skipMissingRecords } from '@seatlog/recovery';
 import { CommandError, inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
@@ -28,6 +28,7 @@ import { startStack } from './start-stack.ts';
 import { upgradeOwnCluster } from './upgrade-cluster.ts';
 
 const REDIS_TIMEOUT_MS = 30_000;
+const LOST_DATABASE = 'restore a backup with --restore, or add --rebuild to rebuild the orders from the log';
 
 export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
@@ -77,9 +78,12 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
       ...stack.appEnvironment,
     },
     steps: {
-      migrate: async ({ databaseUrl }) => {
+      migrate: async ({ databaseUrl }, waitForBrokers) => {
         const onWait = (detail: string): void => stack.onProgress?.({ step: 'migrations', state: 'started', detail });
         const isExternal = stack.external?.databaseUrl !== undefined;
+        // If both stores are in the data folder, the stack has compared them before it started anything.
+        const hasExternalStore = isExternal || stack.external?.brokers !== undefined;
+        if (hasExternalStore && !restores) await refuseExistingShop(databaseUrl, waitForBrokers, LOST_DATABASE);
         isNewDatabase = (await prepareDatabase(databaseUrl, isExternal, onWait)).includes(1);
       },
       createTopics: async ({ brokers, replicationFactor }) => {
@@ -92,10 +96,9 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         await createTicketingTopics(brokers, replicationFactor, partitions, warn);
       },
       seed: async (endpoints, dataDirectory) => {
-        const { databaseUrl, brokers } = endpoints;
+        const { databaseUrl } = endpoints;
         await restore?.(endpoints, dataDirectory);
         const isNewShop = isNewDatabase && !restores;
-        if (isNewShop && stack.external?.brokers !== undefined) await ignoreEarlierSales(databaseUrl, brokers);
         await applyOwnEvents(databaseUrl, options);
         if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
         for (const event of events ?? []) await putOnSale(databaseUrl, event);
@@ -132,15 +135,7 @@ async function applyOwnEvents(
   }
 }
 
-/** External brokers keep the records of earlier demos and load tests, which a new database would otherwise replay. */
-async function ignoreEarlierSales(databaseUrl: string, brokers: string): Promise<void> {
-  await using database = openDatabase({ url: databaseUrl, applicationName: 'seatlog-seed' });
-  await using client = createClient({ brokers, clientId: 'seatlog-topics', ...securityFromEnvironment() });
-  const positions = new PositionRepository(database);
-  for (const consumer of databaseConsumers) await skipMissingRecords(positions, client, consumer, 'all');
-}
-
-/** An external Redis keeps the sold seats of earlier demos and load tests, which would otherwise not be for sale. */
+/** An external Redis keeps the sold seats of earlier demos, which would otherwise not be for sale. */
 async function forgetEarlierSeats(databaseUrl: string, url: string): Promise<void> {
   await using database = openDatabase({ url: databaseUrl, applicationName: 'seatlog-seed' });
   const events = await new CatalogueRepository(database).readEvents();

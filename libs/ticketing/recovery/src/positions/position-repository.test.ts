@@ -63,14 +63,13 @@ it('T17: replaces no position that has changed meanwhile, and records a loss onc
 });
 
 it.each([
-  ['deleted', 7, '7,5', 1],
-  ['deleted', 0, '5,5', 0],
-  ['all', 7, '9,9', 0],
-] as const)('T15: skips %s missing records of a log that starts at %i', async (which, start, expected, losses) => {
+  [7, '7,5', 1],
+  [0, '5,5', 0],
+] as const)('T15: skips the deleted records of a log that starts at %i', async (start, expected, losses) => {
   const partitions = [start, 0].map((each, partition) => ({ partition, start: each, committed: 9, end: 12 }));
   const readLog = vi.spyOn(GroupOffsets.prototype, 'readLog').mockResolvedValue({ topicId: 'id', partitions });
   onTestFinished(() => readLog.mockRestore());
-  await skipMissingRecords(positions, { admin() {} } as never, consumer, which);
+  await skipMissingRecords(positions, { admin() {} } as never, consumer);
   expect([await read(), (await positions.readLosses()).length]).toEqual([expected, losses]);
 });
 

@@ -5,22 +5,16 @@ import { gapsBetween } from './gaps.ts';
 import type { PositionRepository } from './position-repository.ts';
 import { compareWithLog } from './record-ids.ts';
 
-/**
- * `deleted` gives up the missing records that are no longer in the log, which the services treat like records that the
- * brokers have lost. `all` ignores every missing record.
- */
+/** Gives up the missing records that the log has deleted. The services treat them like records that the brokers have lost. */
 export async function skipMissingRecords(
   positions: PositionRepository,
   client: KafkaClient,
   consumer: ConsumerIdentity,
-  which: 'deleted' | 'all',
 ): Promise<void> {
   const { log } = await compareWithLog(positions, client, consumer);
   const before = await positions.read(consumer.name);
-  const after = gapsBetween(before, log).flatMap(({ partition, from, until, deleted }) => {
-    const offset = which === 'all' ? until : from + deleted;
-    return offset > from ? [{ partition, topicId: log.topicId, offset }] : [];
-  });
-  if (which === 'all') await positions.replace(consumer.name, before, after);
-  else await positions.replaceAfterLoss(consumer, before, after);
+  const after = gapsBetween(before, log).flatMap(({ partition, from, deleted }) =>
+    deleted > 0 ? [{ partition, topicId: log.topicId, offset: from + deleted }] : [],
+  );
+  await positions.replaceAfterLoss(consumer, before, after);
 }

@@ -47,7 +47,7 @@ export async function recoverShop(
   // Only the replay shows which of the sold seats the log lacks too.
   if (dryRun && found.pending.length > 0) return true;
   const positions = new PositionRepository(stores.database);
-  if (deleted > 0) await skipMissingRecords(positions, stores.client, workers, 'deleted');
+  if (deleted > 0) await skipMissingRecords(positions, stores.client, workers);
   if (!dryRun) await follow(stores, report, signal);
   if (!dryRun && (await findUnknownSales(stores)).length > 0)
     await followBacklog(stores, workers.group, report, signal);
