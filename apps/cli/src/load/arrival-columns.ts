@@ -1,106 +1,56 @@
-/** Finds the columns of a recording by their headings, and refuses one that may change its meaning. Pure. */
-import { InputError, quoted } from '@seatlog/runtime';
-import { hasClock, isDate, type TimeFormat, UNITS_MS, withoutMidnight } from './arrival-times.ts';
+/** Finds the columns of a recording by their fixed headings, and refuses a column that may change its meaning. Pure. */
+import { listNames } from '@seatlog/event-files';
+import { bareValue, InputError } from '@seatlog/runtime';
 
-const TIME = /^(time|timestamp|datetime|date|day|ts|t|at|createdat|arrival|arrivedat|elapsed|offset)(utc)?$/;
-const DAY = /^(date|day)(utc)?$/;
-const UNITS = [
-  [/^(ms|millis|milliseconds?)$/, UNITS_MS.ms],
-  [/^(s|secs?|seconds?)$/, UNITS_MS.second],
-  [/^(mins?|minutes?)$/, UNITS_MS.minute],
-  [/^(h|hours?)$/, UNITS_MS.hour],
-  [DAY, UNITS_MS.day],
-] as const;
-const COUNT = /^(count|n|value|arrivals|buyers|visitors|visits|users|sessions|requests|orders|hits)$/;
-const RATE = /^(rate|rps|qps)$|pers(ec|econd)?$/;
+export const UNITS_MS = { time: 1000, ms: 1, minute: 60_000, hour: 3_600_000 } as const;
+export type TimeHeading = keyof typeof UNITS_MS;
 
-export interface Columns extends TimeFormat {
-  /** -1 if there is none. */
-  readonly time: number;
-  readonly date: number;
-  readonly count: number;
-  readonly isRate: boolean;
-  /** If there is no column of counts: the headings of those that could be one. */
-  readonly numbers: readonly string[];
+const TIMES = Object.keys(UNITS_MS) as TimeHeading[];
+const AMOUNTS = ['count', 'rate'] as const;
+/** Also with separators of thousands, a currency or a unit. */
+const NUMBER = /^[+-]?\p{Sc}?\d{1,20}([.,\s'’_]\d{3}){0,6}([.,]\d+)?(e[+-]?\d+|\s?[\p{L}\p{Sc}%/]{1,5})?$/iu;
+const TIME_HINT = 'name the column of the times "time", or "ms", "minute" or "hour" for numbers in that unit';
+const AMOUNT_HINT = 'name a column "rate" if it has buyers per second, or "count" if it has the buyers of each row';
+
+/** A missing column has the index -1. */
+export interface Columns {
+  readonly time: { readonly index: number; readonly heading: TimeHeading };
+  readonly date: { readonly index: number };
+  readonly amount: { readonly index: number; readonly heading: (typeof AMOUNTS)[number] };
 }
 
-const nameOf = (heading: string): string =>
-  /\d/.test(heading)
-    ? ''
-    : heading
-        .toLowerCase()
-        .replace('/', 'per')
-        .replaceAll(/[^a-z]/g, '');
+const nameOf = (heading: string): string => bareValue(heading).toLowerCase();
 
-/** Reads `minute`, and `time in ms`. */
-function unitOf(name: string): number | undefined {
-  const unit = name.replace(/^(timestamp|time|elapsed|offset)(in)?/, '');
-  return UNITS.find(([pattern]) => pattern.test(unit))?.[1];
+/** A title such as `Time,18:00` has a known heading too, but a header has no values. */
+export function rankHeader(cells: readonly string[]): number {
+  const names = cells.map(nameOf);
+  const known = [TIMES, AMOUNTS].filter((headings) => headings.some((heading) => names.includes(heading))).length;
+  return known > 0 && names.some((name) => /^\d/.test(name)) ? known - 0.5 : known;
 }
 
-const isTime = (name: string): boolean => TIME.test(name) || unitOf(name) !== undefined;
-const isCount = (name: string): boolean => COUNT.test(name) || RATE.test(name);
-
-export const isHeader = (cells: readonly string[]): boolean =>
-  cells.map(nameOf).some((name) => isTime(name) || isCount(name));
-
-interface Column {
-  readonly heading: string;
-  readonly index: number;
-  readonly name: string;
-  /** Its cell in the first row. */
-  readonly first: string;
-}
-
-function unclear(columns: readonly Column[], problem: string, hint: string): InputError {
-  const headings = columns.slice(0, 3).map(({ heading }) => quoted(heading));
-  return new InputError('AMBIGUOUS_VALUE', `the column ${headings.join(' or ')} ${problem}`, hint);
-}
-
-export function columnsOf(headings: readonly string[], rows: readonly (readonly string[])[]): Columns {
-  const all = headings.map((heading, index) => ({
-    heading,
-    index,
-    name: nameOf(heading),
-    first: rows[0]?.[index] ?? '',
-  }));
-  const count = countColumn(all);
-  const others = all.filter(({ name, first }) => !isCount(name) && (first !== '' || isTime(name)));
-  const date = others
-    .filter(({ name, first }) => DAY.test(name) || (isDate(first) && !/^\d+$/.test(first)))
-    .find(({ index }) => rows.every((cells) => !hasClock(withoutMidnight(cells[index] ?? ''))));
-  const withoutDate = others.filter((column) => column !== date);
-  const time = timeColumn(withoutDate);
-  const unknown = withoutDate.filter((column) => column !== time);
-  if (count !== undefined && time === undefined && unknown.length > 0)
-    throw unclear(unknown, 'cannot be read as times', 'name it "time", "second", "minute" or "hour", or delete it');
-  const { index = -1, name = '' } = time ?? date ?? {};
-  const numbers = unknown.filter((column) => /^\d+$/.test(column.first) && !/id$|status/.test(column.name));
-  return {
-    time: index,
-    date: date && time ? date.index : -1,
-    count: count?.index ?? -1,
-    isRate: RATE.test(count?.name ?? ''),
-    unitMs: unitOf(name),
-    isElapsed: /^(elapsed|offset|s|secs?|seconds?)$/.test(name),
-    hasFractions: count === undefined,
-    numbers: count ? [] : numbers.map(({ heading }) => heading),
+export function columnsOf(header: readonly string[], rows: readonly (readonly string[])[]): Columns {
+  const refuse = (indexes: readonly number[], problem: string, hint: string): never => {
+    const names = listNames(indexes.map((index) => header[index] || `number ${index + 1}`));
+    throw new InputError('AMBIGUOUS_VALUE', `the column${indexes.length > 1 ? 's' : ''} ${names} ${problem}`, hint);
   };
-}
-
-function countColumn(columns: readonly Column[]): Column | undefined {
-  const counts = columns.filter(({ name }) => isCount(name));
-  const named = counts.find(({ name }) => name === 'count');
-  if (named !== undefined || counts.length < 2) return named ?? counts[0];
-  throw unclear(counts, 'may have the arrivals', 'give the right one the heading "count"');
-}
-
-/** A column with times of day needs no known heading. One that has both wins, and one such as `hour` comes last. */
-function timeColumn(columns: readonly Column[]): Column | undefined {
-  const named = columns.filter(({ name }) => isTime(name));
-  const clocks = columns.filter(({ first }) => hasClock(first));
-  const best = named.find(({ first }) => hasClock(first)) ?? named.find(({ name }) => TIME.test(name));
-  const others = clocks.length > 0 ? clocks : named;
-  if (best !== undefined || others.length < 2) return best ?? others[0];
-  throw unclear(others, 'may have the times', 'put them into one column with the heading "time"');
+  const all = [...header.keys()];
+  const find = <Heading extends string>(headings: readonly Heading[]): { index: number; heading: Heading } => {
+    const found = all.filter((index) => headings.some((heading) => heading === nameOf(header[index] ?? '')));
+    if (found.length > 1) refuse(found, 'have the same purpose', 'keep only one of them');
+    const [index = -1] = found;
+    return { index, heading: (index < 0 ? headings[0] : nameOf(header[index] ?? '')) as Heading };
+  };
+  const [time, date, amount] = [find(TIMES), find(['date']), find(AMOUNTS)];
+  // Times and numbers both have digits.
+  const valuesOf = (index: number): string[] => rows.map((cells) => cells[index] ?? '').filter((one) => /\d/.test(one));
+  const others = all.filter((index) => index !== time.index && index !== amount.index);
+  if (time.index < 0 && amount.index < 0) refuse(all, 'cannot be read', `${TIME_HINT}; ${AMOUNT_HINT}`);
+  const mayBeTimes = time.index < 0 ? others.filter((index) => valuesOf(index).length > 0) : [];
+  if (mayBeTimes.length > 0) refuse(mayBeTimes, 'may have the times', `${TIME_HINT}, or delete the other columns`);
+  const hasNumbers = (values: readonly string[]): boolean =>
+    values.filter((value) => NUMBER.test(value)).length > values.length / 2;
+  const numbers = amount.index < 0 ? others.filter((index) => index !== date.index && hasNumbers(valuesOf(index))) : [];
+  if (numbers.length > 0)
+    refuse(numbers, 'may have numbers of buyers', `${AMOUNT_HINT}; if each row is one buyer, delete such columns`);
+  return { time, date, amount };
 }

@@ -21,15 +21,13 @@ export interface TableOptions {
   /** The higher, the surer it is that the cells are the header. The first line with the highest rank is taken. */
   readonly rankHeader: (cells: readonly string[]) => number;
   readonly maxRows: number;
+  /** The problem of a file with more rows. */
+  readonly tooManyRows: string;
 }
 
 /** Returns null if the first lines are empty. Throws if the file has more than `maxRows` rows below its header. */
-export function readCsvTable(
-  text: string,
-  source: Source,
-  problems: Problems,
-  { rankHeader, maxRows }: TableOptions,
-): CsvTable | null {
+export function readCsvTable(text: string, source: Source, problems: Problems, options: TableOptions): CsvTable | null {
+  const { rankHeader, maxRows, tooManyRows } = options;
   const lines = text.split('\n', MAX_HEADER_LINE);
   const candidates = lines.flatMap((line, index) =>
     DELIMITERS.map((delimiter) => {
@@ -64,7 +62,7 @@ export function readCsvTable(
     .replace(END_OF_FILE, '')
     // A spreadsheet can save a million rows of empty cells.
     .replaceAll(new RegExp(`^[ ${delimiter}]+$`, 'gm'), '');
-  refuseLargeTable(body, delimiter, maxRows, (line, problem) => problems.fatal({ source, at: index + line }, problem));
+  refuseLargeTable(body, delimiter, options, (line, problem) => problems.fatal({ source, at: index + line }, problem));
   const [header, ...rows] = splitCsv(body, {
     delimiter,
     firstLine: index + 1,
@@ -73,7 +71,7 @@ export function readCsvTable(
     openQuote: (at) => problems.fatal({ source, at }, 'a quote is not closed'),
   });
   const excess = rows[maxRows];
-  if (excess !== undefined) throw problems.fatal({ source, at: excess.line }, `an event has at most ${maxRows} seats`);
+  if (excess !== undefined) throw problems.fatal({ source, at: excess.line }, tooManyRows);
   if (header !== undefined && header.cells.length > MAX_COLUMNS)
     throw problems.fatal({ source, at: header.line }, `the header has more columns than the limit of ${MAX_COLUMNS}`);
   // Exports that were joined repeat their header.
@@ -87,7 +85,7 @@ export function readCsvTable(
 function refuseLargeTable(
   text: string,
   delimiter: string,
-  maxRows: number,
+  { maxRows, tooManyRows }: TableOptions,
   refuse: (line: number, problem: string) => Error,
 ): void {
   let line = 1;
@@ -97,8 +95,7 @@ function refuseLargeTable(
     if (text[at] === delimiter) cells++;
     else if (text[at] === '\n') {
       // Cells can have line breaks, so a list may have more lines than rows.
-      if (text[at - 1] !== '\n' && ++filledLines > 2 * maxRows)
-        throw refuse(line, `an event has at most ${maxRows} seats`);
+      if (text[at - 1] !== '\n' && ++filledLines > 2 * maxRows) throw refuse(line, tooManyRows);
       line++;
     }
     if (cells + filledLines > MAX_CELLS)

@@ -59,10 +59,15 @@ export function parsePrice(text: string, currency: string | null): number {
 }
 
 /** `mark` decides what `1.234` means. Without it, such a value is refused. */
-export function parseCoordinate(text: string, mark: DecimalMark | null): number {
+export function parseDecimal(text: string, mark: DecimalMark | null): number {
   const value = bareValue(text).replace(/^[−–]/, '-');
   const number = value.length <= MAX_LENGTH ? toNumber(value, mark) : null;
   if (number === null) throw invalidValue(text, 'is not a number', 'write it like 12.5');
+  return number;
+}
+
+export function parseCoordinate(text: string, mark: DecimalMark | null): number {
+  const number = parseDecimal(text, mark);
   if (Math.abs(number) > MAX_COORDINATE)
     throw invalidValue(text, 'is too far away', `stay within ${MAX_COORDINATE} of 0`);
   return number;

@@ -42,6 +42,7 @@ export function readSeatList(
   const table = readCsvTable(text, source, problems, {
     rankHeader: (cells) => rankHeader(cells, options),
     maxRows: MAX_SEATS_PER_EVENT,
+    tooManyRows: `an event has at most ${MAX_SEATS_PER_EVENT} seats`,
   });
   if (table === null)
     throw problems.fatal({ source, at: 1 }, text.trim() === '' ? 'the file is empty' : 'the file has no header');
