@@ -21,6 +21,7 @@ export const RUN_OPTIONS = {
     help: 'of a target: outside or full (default: full for the demo, or if the variables name the stores)',
   },
   name: { value: 'name', help: "name of the run, for seatlog load compare (default: the study's, or load)" },
+  only: { value: 'questions', help: 'run only these questions of the study, as in acks or acks,worker' },
   shard: { value: 'i/n', help: 'send only this part of the arrivals; see seatlog load merge' },
   'start-at': { value: 'time', help: 'start at this time in ISO 8601, or in seconds since 1970' },
   'dry-run': { help: 'only check the options, and print the study as it was understood' },

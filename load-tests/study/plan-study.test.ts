@@ -46,6 +46,17 @@ it('a question overrides the shared options, and the command line overrides both
   );
 });
 
+it('--only runs the questions that it names, and so does the file of that run', () => {
+  const only = (value: string, text = STUDY) => plan(text, { name: 'only', value }, { name: 'seed', value: '1' });
+  const alone = only('failover');
+  expect(essence(alone)).toEqual(essence(only('size,failover')).slice(1));
+  expect(essence(plan(alone.plan.load?.file ?? ''))).toEqual(essence(alone));
+  expect(only('Failover, size,').plan.questions).toEqual(['size', 'failover']);
+  expect(() => only('failovr')).toThrow('Unknown question failovr. Did you mean failover?');
+  expect(() => only(' ')).toThrow('--only is empty');
+  expect(() => only('size', 'rate: 5')).toThrow('--only needs a study with questions');
+});
+
 it('the file of a run repeats its plan, with the overrides and the seed', () => {
   const first = plan(STUDY, { name: 'threshold', value: 'confirmP99Ms<3s' }, { name: 'junit', value: 'a.xml' });
   expect(first.plan.load?.file).not.toContain('junit');

@@ -2,6 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { CommandError, InputError, OperationError } from '@seatlog/runtime';
+import { slugOf } from '../run/plan/experiments.ts';
+import { unknownName } from '../run/plan/matrix.ts';
 import type { Plan } from '../run/plan/plan.ts';
 import { callerPath } from '../run/run-folder/run-folder.ts';
 import { sum } from '../run/statistics/sum.ts';
@@ -36,7 +38,7 @@ export interface StudyRequest {
 
 /** An error names the line of the file that causes it. */
 export function planStudy(given: Study, request: StudyRequest): PlannedStudy {
-  const requested = overridden(given, request.overrides);
+  const requested = withChosenQuestions(overridden(given, request.overrides));
   const { study, notes } = withoutBrokerFaults(requested);
   const options = optionsOf(study.entries);
   const ofName = study.entries.filter(({ name }) => name === 'name' || name === 'shard');
@@ -105,6 +107,24 @@ function overridden(study: Study, typed: readonly Entry[]): Study {
     entries: [...entries, ...notOverridden([seed], entries)],
     questions: study.questions.map((one) => ({ ...one, entries: kept(one.entries) })),
   };
+}
+
+/** Leaves out the questions that `only` does not name. The others keep the order of the file. */
+function withChosenQuestions(study: Study): Study {
+  const only = study.entries.findLast(({ name }) => name === 'only');
+  if (only === undefined) return study;
+  const names = study.questions.map(({ name }) => name);
+  if (names.length === 0)
+    throw at(only.place, new OperationError('--only needs a study with questions', 'remove it to run the whole test'));
+  const chosen = String(only.value)
+    .split(',')
+    .map((name) => slugOf(name).toLowerCase())
+    .filter((name) => name !== '');
+  if (chosen.length === 0)
+    throw at(only.place, new OperationError('--only is empty', `choose from ${names.join(', ')}`));
+  const unknown = chosen.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw at(only.place, unknownName('question', unknown, names));
+  return { ...study, questions: study.questions.filter(({ name }) => chosen.includes(name)) };
 }
 
 function checkSize(plans: readonly Plan[]): void {
