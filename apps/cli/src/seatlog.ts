@@ -14,6 +14,7 @@ import { Context, type Terminal } from './context.ts';
 import { addDumpLogCommand } from './dump-log/dump-log-command.ts';
 import { reportFailure } from './failures.ts';
 import { addPerfCommand } from './perf/perf-command.ts';
+import { addProviderCommand } from './provider/provider-command.ts';
 import { addConsumeCommand } from './records/consume-command.ts';
 import { addProduceCommand } from './records/produce-command.ts';
 import { addAuditCommand } from './audit/audit-command.ts';
@@ -71,6 +72,7 @@ const STANDALONE: ReadonlySet<string | undefined> = new Set([
   'lab',
   'dead-letters',
   'buyers',
+  'provider',
 ]);
 
 /** Runs the `seatlog` command and returns its exit code. */
@@ -126,6 +128,7 @@ export async function addCommands(program: CommandUnknownOpts, context: Context,
   addLogsCommand(program, context);
   addDeadLettersCommand(program, context);
   addBuyersCommand(program, context);
+  addProviderCommand(program, context);
   addUpCommand(program, context);
   addTopicsCommand(program, context);
   addProduceCommand(program, context);
