@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc, cache: npm }
+        with: { node-version-file: package.json, cache: npm }
       - run: npm run deployment -- check
       - if: failure()
         run: cat .data/deployment/*/compose.log
@@ -38,7 +38,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc, cache: npm }
+        with: { node-version-file: package.json, cache: npm }
       - uses: ./.github/actions/test-programs
       - run: npm run test:all
 
@@ -61,7 +61,7 @@ jobs:
       - if: matrix.container
         run: apt-get update && apt-get install --yes libatomic1
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc }
+        with: { node-version-file: package.json }
       - if: runner.os == 'macOS'
         run: brew install redis
       - run: npm run demo -- --smoke

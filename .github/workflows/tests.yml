@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc, cache: npm }
+        with: { node-version-file: package.json, cache: npm }
       - uses: ./.github/actions/test-programs
       # The tests of full disks and of several machines need root. PostgreSQL then runs as another user, who must be
       # able to reach the checkout.
@@ -39,7 +39,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc, cache: npm }
+        with: { node-version-file: package.json, cache: npm }
       - uses: ./.github/actions/test-programs
       # To repeat a failure, set the variables that the summary of the run lists.
       - name: Choose new seeds
@@ -60,6 +60,6 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version-file: .nvmrc, cache: npm }
+        with: { node-version-file: package.json, cache: npm }
       - uses: ./.github/actions/test-programs
       - run: npm run build && npx nx run-many -t lint typecheck test

@@ -30,6 +30,12 @@ describe('the toolchain', () => {
     expect(status).toBe(1);
   });
 
+  // With .nvmrc, the action would take an older minor version that the runner has cached.
+  it.for(['tests', 'platforms'])('lets the workflow %s take its Node.js from package.json', (workflow) => {
+    const files = readText(`.github/workflows/${workflow}.yml`).match(/(?<=node-version-file: )[\w.]+/g);
+    expect(new Set(files)).toEqual(new Set(['package.json']));
+  });
+
   it('installs the optional packages of this platform, also after an installation that has omitted them', () => {
     const root = folderOfTest();
     const packages = { 'node_modules/binary': { optional: true, os: [process.platform], cpu: [process.arch] } };
