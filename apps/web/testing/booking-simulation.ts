@@ -96,7 +96,7 @@ export class BookingSimulation {
     const own = [...this.#orders.values()].filter((order) => order.session === session).reverse();
     return own.map(({ reservation: { orderId, token, seats }, status }) => {
       const described = seats.map((seat) => ({ ...seat, ...describe(layout.seatOf(seat.seatId) ?? 0) }));
-      return { orderId, token, status, eventId, eventName, startsAt, timeZone, seats: described };
+      return { orderId, token, status, eventId, eventName, startsAt, timeZone, venue: null, seats: described };
     });
   }
 

@@ -28,7 +28,6 @@ patches:
   - target: { kind: Role, name: provision }
     patch: |
       - { op: add, path: /rules/-, value: { apiGroups: [''], resources: [secrets], verbs: [get, create, patch] } }
-      - { op: add, path: /rules/-, value: { apiGroups: [''], resources: [pods], resourceNames: [postgres-0], verbs: [get] } }
       - op: add
         path: /rules/-
         value: { apiGroups: [''], resources: [persistentvolumeclaims], resourceNames: [data-postgres-0], verbs: [get, patch] }

@@ -18,15 +18,13 @@ interface ChallengeFields {
   readonly orderId: string;
   readonly eventId: string;
   readonly sessionId: string;
-  /** Missing in the ended challenges of earlier releases. */
-  readonly attemptId?: string;
+  readonly attemptId: string;
   /** Of the payment. Missing until the provider has responded. */
   readonly reference?: string | undefined;
 }
 
 /** An order whose payment waits for the bank or for 3-D Secure. Times are in milliseconds since the epoch, by the clock of Redis. */
 export interface OpenChallenge extends ChallengeFields {
-  readonly attemptId: string;
   /** Set while the buyer must authenticate. */
   readonly challengeUrl?: string | undefined;
   /** Set as long as no request can have published the order. Only then can it end without the provider's decision. */

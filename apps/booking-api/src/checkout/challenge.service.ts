@@ -86,10 +86,7 @@ export class ChallengeService implements OnApplicationBootstrap, OnApplicationSh
     }
     const outcome = 'outcome' in challenge ? challenge.outcome : await this.#placeAgain(challenge, resumption);
     if ('body' in outcome) return outcome.body;
-    // Releases up to 0.11.0 store an unknown outcome without its reason.
-    const isUnknown = outcome.code === 'NOT_FOUND' && Object.keys(outcome.members).length === 0;
-    const { code, members } = isUnknown ? UNKNOWN_OUTCOME : outcome;
-    throw new BookingProblem(code, undefined, { members: { ...members, orderId } });
+    throw new BookingProblem(outcome.code, undefined, { members: { ...outcome.members, orderId } });
   }
 
   /** Checks the challenges that are due. The interval doubles, because each check counts against the provider's limit. */

@@ -3,7 +3,7 @@ import { answerChallenge, type LocalSimulator, startSimulator } from '@seatlog/p
 import { CheckoutStore } from '@seatlog/seat-lock';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ApiFixture, apiFixture, EVENT, reserve, seat, sessionHeader } from '../testing/api-fixture.ts';
-import { CHALLENGE_TIMEOUT_MS, ChallengeStore, type OpenChallenge } from './challenge-store.ts';
+import { CHALLENGE_TIMEOUT_MS, ChallengeStore } from './challenge-store.ts';
 import { ChallengeService } from './challenge.service.ts';
 import type { EventOnSale } from './order.ts';
 import { Catalogue } from './ports.ts';
@@ -234,13 +234,6 @@ describe('orders with a provider that has state, on two instances of the API', (
       const { body } = await returnAfter(change, { mayBeWritten: true });
       expect(body).toMatchObject({ code: 'NOT_FOUND', reason: 'outcome_unknown' });
     });
-  });
-
-  it('P7: does not call an order refused whose outcome release 0.11.0 has stored as unknown', async () => {
-    const { orderId, path } = await startChallenge();
-    const challenges = first.app.get(ChallengeStore);
-    await challenges.end((await challenges.read(orderId)) as OpenChallenge, { code: 'NOT_FOUND', members: {} });
-    expect((await call(second, 'POST', path)).body).toMatchObject({ code: 'NOT_FOUND', reason: 'outcome_unknown' });
   });
 
   it('P7: starts no second payment if Redis has lost the attempt', async () => {

@@ -15,10 +15,6 @@ interface Claim {
   readonly metadata: { readonly annotations?: Values };
 }
 
-interface Pod {
-  readonly status?: { readonly phase?: string };
-}
-
 const generate = (): string => randomBytes(32).toString('hex');
 
 async function readSecret(api: KubernetesApi, name: string): Promise<Values | null> {
@@ -35,7 +31,8 @@ async function readSecret(api: KubernetesApi, name: string): Promise<Values | nu
 export async function ensureTrialSecret(api: KubernetesApi): Promise<void> {
   const stored = await readSecret(api, 'ticketing');
   const lost = KEYS_OF_DATABASE.filter((key) => stored?.[key] === undefined);
-  if (lost.length > 0 && (await hasDatabase(api, stored))) throw lostSecretError(lost);
+  const claim = await api<Claim>('GET', DATABASE_CLAIM);
+  if (lost.length > 0 && claim?.metadata.annotations?.[HAS_SECRET] !== undefined) throw lostSecretError(lost);
   const values = { ...Object.fromEntries(TRIAL_KEYS.map((key) => [key, generate()])), ...stored };
   const stringData = {
     DATABASE_URL: `postgres://seatlog:${encodeURIComponent(values['POSTGRES_PASSWORD'] ?? '')}@postgres/seatlog`,
@@ -46,15 +43,6 @@ export async function ensureTrialSecret(api: KubernetesApi): Promise<void> {
   else await api('PATCH', 'secrets/ticketing', { stringData });
   if ((await api<Claim>('GET', DATABASE_CLAIM)) !== null)
     await api('PATCH', DATABASE_CLAIM, { metadata: { annotations: { [HAS_SECRET]: 'true' } } });
-}
-
-/** The claim of a trial of release 0.12.0 has no annotation, but PostgreSQL cannot have started without its password. */
-async function hasDatabase(api: KubernetesApi, stored: Values | null): Promise<boolean> {
-  const claim = await api<Claim>('GET', DATABASE_CLAIM);
-  if (claim?.metadata.annotations?.[HAS_SECRET] !== undefined) return true;
-  // An operator has brought the password for a first start, and no service has had the database's URL yet.
-  if (stored?.['POSTGRES_PASSWORD'] !== undefined && stored['DATABASE_URL'] === undefined) return false;
-  return (await api<Pod>('GET', 'pods/postgres-0'))?.status?.phase === 'Running';
 }
 
 function lostSecretError(keys: readonly string[]): Error {

@@ -6,7 +6,6 @@ import { ensureLogin, ensureTrialSecret } from './secrets.ts';
 interface Resource {
   metadata?: object;
   spec?: { replicas: number };
-  status?: { phase: string };
   data?: Record<string, string>;
   stringData?: Record<string, string>;
 }
@@ -63,7 +62,7 @@ it('generates only the secrets that are missing, and never changes one', async (
 const CLAIM = 'persistentvolumeclaims/data-postgres-0';
 
 it.for(['POSTGRES_PASSWORD', 'TOKEN_SECRET', 'all keys'])('does not replace %s beside a database', async (lost) => {
-  const { api, objects } = cluster({ [CLAIM]: { metadata: {} }, 'pods/postgres-0': { status: { phase: 'Pending' } } });
+  const { api, objects } = cluster({ [CLAIM]: { metadata: {} } });
   await ensureTrialSecret(api);
   if (lost === 'all keys') delete objects['secrets/ticketing'];
   else delete objects['secrets/ticketing']?.data?.[lost];
@@ -76,19 +75,14 @@ it.for(['POSTGRES_PASSWORD', 'TOKEN_SECRET', 'all keys'])('does not replace %s b
   expect(Object.keys(objects['secrets/ticketing']?.data ?? {})).toHaveLength(7);
 });
 
-it('completes a secret that an operator has made with only the password, even if PostgreSQL has started', async () => {
+it('completes a secret that an operator has made with only the password, beside a new volume', async () => {
   const { api, objects } = cluster({
     'secrets/ticketing': { data: { POSTGRES_PASSWORD: btoa('mine') } },
-    'pods/postgres-0': { status: { phase: 'Running' } },
+    [CLAIM]: { metadata: {} },
   });
   await ensureTrialSecret(api);
   expect(objects['secrets/ticketing']?.data).toMatchObject({
     POSTGRES_PASSWORD: btoa('mine'),
     TOKEN_SECRET: expect.any(String),
   });
-});
-
-it('does not replace the secret of a running database whose claim has no annotation', async () => {
-  const { api } = cluster({ [CLAIM]: { metadata: {} }, 'pods/postgres-0': { status: { phase: 'Running' } } });
-  await expect(ensureTrialSecret(api)).rejects.toThrow('the database exists');
 });

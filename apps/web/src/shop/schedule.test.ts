@@ -9,7 +9,7 @@ it.each([
   [{ venue: 'Hall' }, { venue: 'Hall, 1 Mill Lane' }, false, true],
   [{ venue: null }, { venue: 'Hall' }, false, true],
   [{ venue: 'Hall' }, { venue: null }, false, false],
-  // The stored tickets and the API of release 0.15.0 have no venue.
+  // The tickets that release 0.15.0 has stored have no venue.
   [{}, { venue: 'Hall' }, false, false],
   [{ venue: 'Hall' }, {}, false, false],
 ])('from %j to %j, the date is new: %s, and the venue: %s', (from, to, hasNewDate, hasNewVenue) => {

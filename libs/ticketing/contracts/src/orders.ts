@@ -154,8 +154,8 @@ export const listedOrderSchema = z.object({
   eventName: z.string(),
   startsAt: z.iso.datetime(),
   timeZone: z.string(),
-  /** Name and address in one line. An API of release 0.15.0 does not send it. */
-  venue: z.string().nullable().optional(),
+  /** Name and address in one line. */
+  venue: z.string().nullable(),
   /** Without seats that were returned. `description` is such as `Stalls, row 4, seat 18`. */
   seats: z.array(
     pricedSeatSchema.extend({

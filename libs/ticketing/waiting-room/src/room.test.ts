@@ -28,20 +28,14 @@ function statesAfter(rooms: Rooms, now: number, startsAt: number, ...sessions: s
   return sessions.map((sessionId) => rooms.queues.get('gala')?.placeOf(sessionId, now)?.state);
 }
 
-it.each([
-  [-DAY, undefined],
-  [-45 * MINUTE, undefined],
-  [-MINUTE, 'in-draw'],
-  [MINUTE, 'in-draw'],
-])('Q12: %i ms after the start, a lobby that 0.9.0 has opened too early loses only those who looked', (ms, state) => {
+it('Q12: closes a lobby whose start is far away, and keeps the pace that was set', () => {
   const startsAt = 21 * DAY;
   const rooms = replayRooms(
     { ...opened, draw: { maxPerAddress: 1 }, control: { isPaused: false, maxPace: null, pace: 86 } },
     joined('looker', { earlyFrom: 'office' }),
-    joined('fan', { earlyFrom: 'office', at: startsAt + ms - 2 * MINUTE }),
   );
-  expect(statesAfter(rooms, startsAt + ms, startsAt, 'looker', 'fan')).toEqual([undefined, state]);
-  expect([rooms.queues.has('gala'), rooms.of('gala').setting.control.pace]).toEqual([state !== undefined, 86]);
+  expect(statesAfter(rooms, startsAt - DAY, startsAt, 'looker')).toEqual([undefined]);
+  expect([rooms.queues.has('gala'), rooms.of('gala').setting.control.pace]).toEqual([false, 86]);
 });
 
 it('Q13: limits the places of an address in the draw of a new start, which no earlier turn passes', () => {

@@ -60,7 +60,7 @@ export function seatsOf(
 }
 
 function toTicket(order: ListedOrder, stored: StoredTicket | undefined): StoredTicket {
-  const { token, eventId, eventName, startsAt, timeZone, venue = stored?.venue, status } = order;
+  const { token, eventId, eventName, startsAt, timeZone, venue, status } = order;
   const details = stored ?? { buyer: '', card: storedCardOf(order.orderId), timing: '', refundTiming: '' };
   const seats = { seats: placesOf(order), count: order.seats.length };
   return { ...details, token, eventId, eventName, startsAt, timeZone, venue, ...seats, ...flagsOf(status) };

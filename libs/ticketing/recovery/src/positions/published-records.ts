@@ -8,8 +8,6 @@ import { listPartitions } from '../group-offsets.ts';
 const TOPICS = [shopChanges, refundEvents, paymentEvents];
 /** The relay adds it to each record, so that consumers can detect duplicates without decoding the value. */
 export const MESSAGE_ID_HEADER = 'message-id';
-/** With the ACLs of an earlier release, a service may describe only some topics. The relay watches all of them. */
-const UNWATCHED = ['TOPIC_AUTHORIZATION_FAILED', 'UNKNOWN_TOPIC_OR_PARTITION'];
 const OPTIONS = { timeoutMs: 3000 };
 const FETCH_BYTES = 256 * 1024;
 
@@ -104,7 +102,7 @@ export class PublishedRecords {
 
   async #list(): Promise<TopicPartition[]> {
     const skip = (error: unknown): TopicPartition[] => {
-      if (error instanceof KafkaClientError && UNWATCHED.includes(error.code)) return [];
+      if (error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
       throw error;
     };
     return (

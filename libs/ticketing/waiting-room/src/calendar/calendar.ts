@@ -44,9 +44,7 @@ export function nextTransition(room: Room, facts: CalendarFacts): QueueRecordOf<
   if (period === 'ended' || startsAt - now > SHORT_DELAY_MS) return { type: 'Closed', ...fields };
   // A process whose clock is behind must not take the start of this queue for a new one.
   const hasNewStart = queue.startedAt !== null && startsAt > Math.max(now, queue.startedAt);
-  // Release 0.9.0 opens a lobby as soon as there is a setting, and gives a place to everyone who looks.
-  const isTooEarly = queue.state === 'lobby' && !queue.followsCalendar && queue.id < startsAt - LOBBY_MS;
-  if (hasNewStart || isTooEarly) {
+  if (hasNewStart) {
     const staysOpen = period !== 'ahead' || queue.presentSince(startsAt - LOBBY_MS, now).length > 0;
     return staysOpen ? { ...lobby, replaces: queue.id } : { type: 'Closed', ...fields };
   }

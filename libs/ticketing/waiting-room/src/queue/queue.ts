@@ -68,8 +68,6 @@ interface Round extends Omit<QueueRecordOf<'Admitted'>, 'numbers'> {
 export class Queue {
   readonly eventId: string;
   readonly id: number;
-  /** False for a queue that a release up to 0.9.0 has opened. */
-  readonly followsCalendar: boolean;
   /** It belongs to the event. */
   readonly setting: Setting;
   readonly shoppers: Shoppers;
@@ -102,7 +100,6 @@ export class Queue {
   constructor(opened: QueueRecordOf<'Opened'>, setting: Setting, purchases: Purchases) {
     this.eventId = opened.eventId;
     this.id = opened.queueId;
-    this.followsCalendar = opened.sale !== undefined;
     this.setting = setting;
     this.shoppers = new Shoppers(purchases);
     this.#lobby = opened.draw && new Lobby(opened.draw.maxPerAddress);
