@@ -25,14 +25,24 @@ it.each([
   [
     'a list with prices and one kind of flag',
     'section,row,seat,price,flags\nPit,A,1,70,\nPit,A,2,70,\nPit,A,3,70,wheelchair\n',
-    '70 blocked, 70, 70 wheelchair',
+    '80 blocked, 80 wheelchair, 95 wheelchair',
+  ],
+  [
+    'a list with its own blocked seat, an old price and a new seat',
+    'section,row,seat,price,flags\nPit,A,1,30,\nPit,A,2,30,\nPit,A,3,30,blocked\nPit,A,4,30,\n',
+    '80 blocked, 80 wheelchair, 95 blocked, 80',
+  ],
+  [
+    'a list with several prices',
+    'section,row,seat,price\nPit,A,1,80\nPit,A,2,30\nPit,A,3,30\nPit,A,4,120\nLoft,A,1,10\n',
+    '80 blocked, 80 wheelchair, 95, 120, 10',
   ],
   [
     'the exported list, in which all seats are unblocked',
     String(exported['gala.csv']).replaceAll('blocked', '').replaceAll(',', ';'),
     '80, 80 wheelchair, 95, 20, 20',
   ],
-])('E1: an exported event keeps what %s does not say', (_, list, expected) => {
+])('E1: an exported event keeps its marks and prices with %s', (_, list, expected) => {
   const { hall } = parseTexts(textFor(list)!, { 'gala.csv': list });
   const seats = hall.seats.map((seat) => [
     listPriceOf(seat)! / 100,

@@ -19,7 +19,7 @@ import { SeatIndex } from './seat-index.ts';
 import { readSeatList } from './seat-list.ts';
 
 const SEATS_PER_SELECTION = 20;
-const KEPT = ' Kept from the former seat list.';
+const KEPT = ' Kept from the former seat list. Delete what the new list should decide.';
 
 interface Plan {
   readonly index: SeatIndex;
@@ -78,13 +78,16 @@ function adapt(text: string, settings: EventSettings, former: Plan, plan: Plan):
   return document.toString({ lineWidth: 0 });
 }
 
-/** A mark is kept only if the plan gives it to no seat, and a price only if the plan has none for that category. */
+/**
+ * Keeps the marks and the prices of the former seats, and adds the marks of the plan. The plan may be the list from which the
+ * event was created, so its own marks and prices do not show that the organiser wants to undo later changes.
+ */
 function keptSettings(settings: EventSettings, former: SeatIndex, index: SeatIndex): Record<string, object> {
   const { seats } = index;
   const formerOf = ({ sectionLabel, rowLabel, seatLabel }: DraftSeat): DraftSeat | undefined =>
     former.sections.get(sectionLabel)?.get(rowLabel)?.get(seatLabel);
   const keep = (isMarked: (seat?: DraftSeat) => boolean, written: readonly string[] = []): string[] => {
-    const marked = seats.some(isMarked) ? [] : seats.filter((seat) => isMarked(formerOf(seat)));
+    const marked = seats.filter((seat) => isMarked(formerOf(seat)) && !isMarked(seat));
     return [...written, ...selectionsOf(marked, index)];
   };
   const flags = seatFlags.flatMap((flag) => {
@@ -93,17 +96,24 @@ function keptSettings(settings: EventSettings, former: SeatIndex, index: SeatInd
     return selections.length > 0 ? [[name, selections]] : [];
   });
   const prices = [...index.categories].flatMap(([category, ofCategory]) => {
-    if (Object.hasOwn(settings.prices ?? {}, category) || ofCategory.some(({ price }) => price !== null)) return [];
+    if (Object.hasOwn(settings.prices ?? {}, category)) return [];
     const known = ofCategory.flatMap((seat) => formerOf(seat) ?? []);
-    const usual = usualPriceOf(known) ?? usualPriceOf(former.categories.get(category) ?? []);
-    if (usual === undefined) return [];
-    const others = [...Map.groupBy(ofCategory, (seat) => formerOf(seat)?.price ?? usual)].flatMap(([price, priced]) =>
-      price === usual ? [] : selectionsOf(priced, index).map((selection) => [selection, price] as const),
+    const listed = new Set(ofCategory.map(({ price }) => price));
+    // A new seat gets the usual price of its category, unless the plan has several prices for that category.
+    const isUnpriced = listed.size === 1 && listed.has(null);
+    const usual =
+      listed.size > 1
+        ? undefined
+        : usualPriceOf(known.length === 0 && isUnpriced ? (former.categories.get(category) ?? []) : known);
+    const changed = Map.groupBy(ofCategory, (seat) => {
+      const price = formerOf(seat)?.price;
+      return price === (usual ?? seat.price) ? null : (price ?? null);
+    });
+    const ofSeats = [...changed].flatMap(([price, priced]) =>
+      price === null ? [] : selectionsOf(priced, index).map((selection) => [selection, price] as const),
     );
-    return [[category, usual] as const, ...others].map(([name, price]) => [
-      name,
-      formatPrice(price, settings.currency),
-    ]);
+    const all = usual === undefined || listed.has(usual) ? ofSeats : [[category, usual] as const, ...ofSeats];
+    return all.map(([name, price]) => [name, formatPrice(price, settings.currency)]);
   });
   return {
     prices: { ...Object.fromEntries(prices), ...settings.prices },
