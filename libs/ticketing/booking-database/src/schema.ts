@@ -37,6 +37,7 @@ export interface EventsTable {
   revision: Generated<number>;
   edition: Generated<number>;
   edited_at: Date | null;
+  known_schedule: ColumnType<Schedule | null, never, string | null>;
   created_at: CreatedAt;
 }
 

@@ -4,7 +4,8 @@
  * An order that is still in the log has no contact in the database then. The consumer that stores the contact adds the
  * notice, with the same id. A lock makes sure that one of the two transactions sees the other.
  *
- * A move after which the event is over causes no notice.
+ * A move after which the event is over causes no notice, because it may be a mistyped year. Buyers then still know the
+ * former schedule, so the next move is compared with that schedule.
  */
 import type { EventMove } from '@seatlog/contracts';
 import type { EventDetails } from '@seatlog/seating-plans';
@@ -32,7 +33,10 @@ export interface Schedule {
 export interface MovePlan {
   /** null if the event stays where and when it is. */
   readonly move: EventMove | null;
+  /** The schedule that buyers know. */
   readonly previous: Schedule;
+  /** The event is over afterwards, so buyers are not notified. */
+  readonly isOver: boolean;
   /** The earliest refund deadline, because of this move or an earlier one. */
   readonly reopenedUntil: Date | null;
 }
@@ -58,8 +62,9 @@ export function confirmedOrdersOf(
 }
 
 export async function planMove(database: BookingDatabase, from: EventDetails, to: EventDetails): Promise<MovePlan> {
-  const previous = scheduleOf(from);
   const now = Date.now();
+  const wasOver = endOf(from).getTime() <= now;
+  const previous = (wasOver ? await readKnownSchedule(database, from.eventId) : null) ?? scheduleOf(from);
   const { hasNewDate, hasNewVenue } = compareSchedules(previous, scheduleOf(to));
   const latest = await database
     .selectFrom('event_moves')
@@ -72,28 +77,35 @@ export async function planMove(database: BookingDatabase, from: EventDetails, to
   const earlier = latest?.until ?? null;
   const reopenedUntil = earlier && untilStart(earlier.getTime());
   const isOver = endOf(to).getTime() <= now;
-  const isMove = isOver ? endOf(from).getTime() > now : hasNewDate || hasNewVenue;
-  if (!isMove) return { move: null, previous, reopenedUntil };
+  const isMove = isOver ? !wasOver : hasNewDate || hasNewVenue;
+  const plan = { move: null, previous, isOver, reopenedUntil };
+  if (!isMove) return plan;
   const { orders, notified } = await confirmedOrdersOf(database, to.eventId)
     .leftJoin('contacts', 'order_id', 'id')
     .select(({ fn }) => [fn.countAll<number>().as('orders'), fn.count<number>('email').as('notified')])
     .executeTakeFirstOrThrow();
-  if (isOver)
-    return { move: { hasNewDate, hasNewVenue, orders, notified: 0, endsEvent: true }, previous, reopenedUntil };
+  if (isOver) return { ...plan, move: { hasNewDate, hasNewVenue, orders, notified: 0, endsEvent: true } };
   return {
+    ...plan,
     move: { hasNewDate, hasNewVenue, orders, notified },
-    previous,
     reopenedUntil: hasNewDate && orders > 0 ? untilStart(now + REOPENED_REFUNDS_MS) : reopenedUntil,
   };
+}
+
+async function readKnownSchedule(database: BookingDatabase, eventId: string): Promise<Schedule | null> {
+  const row = await database.selectFrom('events').select('known_schedule').where('id', '=', eventId).executeTakeFirst();
+  return row?.known_schedule ?? null;
 }
 
 /** Call this late in a transaction, because no mail of a new order is recorded from here until the commit. */
 export async function recordMove(
   transaction: BookingTransaction,
   eventId: string,
-  { move, previous, reopenedUntil }: MovePlan,
+  { move, previous, isOver, reopenedUntil }: MovePlan,
 ): Promise<void> {
-  if (move === null || move.endsEvent) return;
+  const known = isOver ? JSON.stringify(previous) : null;
+  await transaction.updateTable('events').set('known_schedule', known).where('id', '=', eventId).execute();
+  if (move === null || isOver) return;
   await sql`SELECT pg_advisory_xact_lock(${MOVE_LOCK})`.execute(transaction);
   const columns = { previous: JSON.stringify(previous), refundable_until: reopenedUntil };
   await transaction
