@@ -1,5 +1,4 @@
 /** The lab, for the command line, the demo and the benchmarks. */
-export { commandLine } from './run/plan/command-line.ts';
 export { Drill, type DrillContext, type DrillReport, type DrillSettings } from './broker/drill/drill.ts';
 export { drillLevel, drillSettings } from './broker/drill/drill-level.ts';
 export { fingerprint } from './run/machine/fingerprint.ts';

@@ -1,5 +1,5 @@
 /** Plans what the console asks for: a run of the lab, a study by its name, or a sale with the settings of a form. */
-import { commandLine } from '../run/plan/command-line.ts';
+import { commandLine } from '@seatlog/runtime';
 import { listExperiments } from '../run/plan/experiments.ts';
 import { isSettingName, parseMatrix, unknownName } from '../run/plan/matrix.ts';
 import type { Plan } from '../run/plan/plan.ts';

@@ -1,6 +1,6 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { commandLine, type DrillReport, faultFamilies, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
-import { CommandError, inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
+import { type DrillReport, faultFamilies, parseMatrix, type Plan, planRun } from '@seatlog/load-tests';
+import { CommandError, commandLine, inputAt, parseDuration, parseInteger } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { runScript } from './run-script.ts';

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
-  commandLine,
   callerPath,
   ExitCode,
   type ExperimentFile,
@@ -24,7 +23,7 @@ import {
   withLine,
   worstExitCode,
 } from '@seatlog/load-tests';
-import { CommandError } from '@seatlog/runtime';
+import { CommandError, commandLine } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { shownPath } from '../load/print-result.ts';

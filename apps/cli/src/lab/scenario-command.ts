@@ -1,6 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import {
-  commandLine,
   experiments,
   isExperimentName,
   parseMatrix,
@@ -8,6 +7,7 @@ import {
   type Replay,
   unknownName,
 } from '@seatlog/load-tests';
+import { commandLine } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';
 import { runScript } from './run-script.ts';

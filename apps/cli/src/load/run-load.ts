@@ -2,7 +2,6 @@ import {
   buyersText,
   isSpike,
   callerPath,
-  commandLine,
   ExitCode,
   findRun,
   type LabEvent,
@@ -20,7 +19,7 @@ import {
   writeReports,
 } from '@seatlog/load-tests';
 import type { Entry } from '@seatlog/load-tests/options';
-import { terminalLines } from '@seatlog/runtime';
+import { commandLine, terminalLines } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
 import { checkOpenFiles, clearJunitFile } from './load-checks.ts';
 import { printResultAfter } from './print-result.ts';

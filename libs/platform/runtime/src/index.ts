@@ -4,6 +4,7 @@ export { BatchSizer } from './batch-sizer.ts';
 export { type Clock, type ClockReading, systemClock } from './clock.ts';
 export { describeClockOffset, MAX_CLOCK_OFFSET_MS, measureClockOffset } from './clock-offset.ts';
 export { CommandError } from './command-error.ts';
+export { commandLine } from './command-line.ts';
 export {
   type FileHandle,
   type FileLock,
