@@ -31,6 +31,14 @@ describe('the file of `events init`', () => {
     expect(pricesOf(yaml, csv('80,00'))).toEqual([8000, 8000]);
   });
 
+  it('reports a duplicate seat before the blanks are filled in', () => {
+    const csv = 'row,seat,category\nA,1,Best\nA,2,best\n';
+    expect(planOf(csv).problems).toEqual([]);
+    expect(planOf(`${csv}A,2,Best`).problems).toMatchObject([
+      { file: 'a.csv', line: 4, message: expect.stringContaining('is already in line 3') },
+    ]);
+  });
+
   it('has a blank for each category without prices, and says where its seats are', () => {
     const csv = 'section,seat,category\nStalls,1,0815\nBox,1,0815\nBox,2,0815\nBox,3,"Yes: no"\nBox,4,NOT AVAILABLE';
     const yaml = filledIn(starterOf(csv));

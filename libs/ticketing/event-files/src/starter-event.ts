@@ -7,6 +7,7 @@ import { inFile, type InputFile } from './parse-event.ts';
 import { MAX_PLAN_BYTES } from './limits.ts';
 import { isPretixPlan, readPretixPlan } from './pretix-plan.ts';
 import { EventFileError, type FileProblem, Problems } from './problems.ts';
+import { SeatIndex } from './seat-index.ts';
 import { readSeatList } from './seat-list.ts';
 
 export const SCHEMA_FILE = 'event.schema.json';
@@ -134,6 +135,8 @@ export function checkPlan(file: InputFile): CheckedPlan {
     });
     // A cell with a mistake has its problem already.
     problems.throwIfAny();
+    // The index reports duplicate seats. It gets no categories, because the event file may still rename them.
+    void new SeatIndex(seats.map((seat) => ({ ...seat, category: '' })), problems);
     for (const all of Map.groupBy(seats, categoryOf).values()) reportPriceGaps(all, problems);
     problems.throwIfAny();
     return { name, seats, isSeatList, problems: [], warnings: problems.warnings };
