@@ -100,6 +100,16 @@ describe('applying an event file', () => {
     expect(await readHall(fixture.database, 'jazz')).toEqual(fileOf(settings).hall);
   });
 
+  it('E1: names each flag that a file adds or removes', async () => {
+    await apply({ flags: { wheelchair: ['Loge Süd/A/1'], companion: ['Loge Süd/A/2'] } });
+    const flags = { wheelchair: ['Loge Süd/A/1'], restrictedView: ['Loge Süd/A/1-2'] };
+    expect((await apply({ flags }))?.changes).toEqual([
+      expect.stringMatching(/^remove the flag "companion" from 1 seat \(.*2\)$/),
+      expect.stringMatching(/^add the flag "restricted view" to 2 seats/),
+    ]);
+    expect((await apply({ flags }))?.outcome).toBe('unchanged');
+  });
+
   it('E1: changes prices, times, texts and unsold seats, and lists each change', async () => {
     await apply();
     await fixture.apply(...created(orderFor('LOGESUD-A-1')));

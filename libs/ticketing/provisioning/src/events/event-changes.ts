@@ -7,6 +7,7 @@ import {
   type Hall,
   type HallSeat,
   listPriceOf,
+  seatFlags,
 } from '@seatlog/seating-plans';
 import { type EventDefinition, labelOf } from '@seatlog/seating-plans/definitions';
 
@@ -45,7 +46,14 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
   const blocked = changed((a, b) => !a.blocked && b.blocked);
   const unblocked = changed((a, b) => a.blocked && !b.blocked);
   const withNewCategory = changed((a, b) => a.category !== b.category);
-  const withNewFlags = changed((a, b) => a.flags.join() !== b.flags.join());
+  const flagChanges = seatFlags.flatMap((flag) => {
+    const has = ({ flags }: HallSeat): boolean => flags.includes(flag);
+    const name = flag.replace('-', ' ');
+    return [
+      ...listSeats(`add the flag "${name}" to`, changed((a, b) => !has(a) && has(b))),
+      ...listSeats(`remove the flag "${name}" from`, changed((a, b) => has(a) && !has(b))),
+    ];
+  });
   const moved = changed((a, b) => a.position?.x !== b.position?.x || a.position?.y !== b.position?.y);
   const repriced = Map.groupBy(
     changed((a, b) => listPriceOf(a) !== listPriceOf(b)),
@@ -60,7 +68,7 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
       ? listSeats('change the price of', [...repriced.values()].flat())
       : [...repriced].flatMap(([action, seats]) => listSeats(action, seats))),
     ...listSeats('change the category of', withNewCategory),
-    ...listSeats('change the flags of', withNewFlags),
+    ...flagChanges,
     ...listSeats('move', moved),
     ...compareSections(before.hall, after.hall),
   ];
