@@ -25,11 +25,15 @@ export const unavailableSince = (sale: Sale, source: SaleSource): string =>
     ? 'The query took too long'
     : `Unavailable since ${formatTime(sale.unavailable[source]?.since ?? sale.at)}`;
 
-export function headingOf({ sold, stuck, inFlight, differences, latest, event, cancellation }: Sale): string {
+/** During a sale, the counts of the three copies explain these seats. Afterwards, the heading counts all tickets. */
+const blockedInHeading = (sale: Sale): number => (isOver(sale) ? (sale.statistics?.issuedBlocked ?? 0) : 0);
+
+export function headingOf(sale: Sale): string {
+  const { sold, stuck, inFlight, differences, latest, event, cancellation } = sale;
   if (cancellation) return `${performanceWithZone(event)} is cancelled`;
   const count = sold.log ?? sold.database ?? sold.lock;
   if (count === null) return 'The number of sold seats is not available';
-  const seats = `${countOf(count, 'seat is', 'seats are')} sold`;
+  const seats = `${countOf(count + blockedInHeading(sale), 'seat is', 'seats are')} sold`;
   const isDelayed = latest.some((seat) => isWaitingForRow(seat) && seat.ageMs > USUAL_DELAY_MS);
   if (stuck === 0 && isDelayed)
     return `${seats}, and ${countOf(inFlight, 'of them is', 'of them are')} on the way to the database`;
@@ -61,7 +65,11 @@ export function leadOf(sale: Sale): string {
     return 'The sale has stopped, and every order is refunded once. This continues without this page.';
   if (sale.slow !== undefined)
     return `These figures are from ${formatTime(sale.slow.at)}. Their queries took ${formatDuration(sale.slow.tookMs)}, so they are renewed less often.`;
-  if (isOver(sale)) return 'The event is over. Its totals are below, and you can export its orders.';
+  if (isOver(sale)) {
+    const blocked = blockedInHeading(sale);
+    const note = ` The counts by section leave out ${countOf(blocked, 'blocked seat')} that you have issued.`;
+    return `The event is over. Its totals are below, and you can export its orders.${blocked > 0 ? note : ''}`;
+  }
   return 'Every sale is written to the log first. A worker then inserts its row, and marks the seat as sold in the lock.';
 }
 
