@@ -145,7 +145,7 @@ describe('Add an event', { tags: 'chromium' }, () => {
     await upload(page, { 'hall.csv': LIST });
     await heading(page, /would have [12] change/);
     await page.getByText(/^remove 1 seat/).waitFor();
-    expect(await page.getByText(/^(unblock|change the (price|flags))/).count()).toBe(0);
+    expect(await page.getByText(/^(unblock|change the price|remove the flag)/).count()).toBe(0);
     await press(page, 'Apply the changes');
     await heading(page, /is changed/);
 
@@ -181,13 +181,29 @@ describe('Add an event', { tags: 'chromium' }, () => {
     await page.getByLabel('Event', { exact: true }).selectOption('opera');
     await page.getByText('The event is over. Its totals are below').waitFor();
     await heading(page, /1 seat is sold/);
+
+    // E19: the buyer knows the corrected date already.
+    await page.getByRole('link', { name: 'Change' }).click();
+    await heading(page, /would not change/);
+    await edit(page, '2020-02-05', '2999-02-05');
+    await heading(page, /2999.* would have/);
+    await press(page, 'Apply the changes');
+    await heading(page, /is changed/);
+    expect(await system.stack.queryNumber(`SELECT count(*) FROM mails WHERE request->>'kind' = 'moved'`)).toBe(0);
   });
 
-  it('offers to repeat a preview that has failed', async () => {
-    const page = await system.open('/sale');
+  it.each([
+    ['Add an event', /Fill in the event file/],
+    ['Change', /would not change/],
+  ])('%s: locks the editor after a preview that has failed, and offers to repeat it', async (link, loaded) => {
+    const page = await system.open('/sale?event=spring-gala');
     await page.route('**/api/events/preview', (route) => route.abort(), { times: 1 });
-    await page.getByRole('link', { name: 'Add an event' }).click();
-    await page.getByRole('button', { name: 'Try again' }).click();
-    await page.getByRole('heading', { name: 'Fill in the event file' }).waitFor();
+    await page.getByRole('link', { name: link, exact: true }).click();
+    await heading(page, /can't be checked/);
+    expect(await page.locator('#event-file').isEditable()).toBe(false);
+    expect(await page.locator('input[type=file]').isDisabled()).toBe(link === 'Change');
+    await press(page, 'Try again');
+    await heading(page, loaded);
+    expect(await page.locator('#event-file').isEditable()).toBe(true);
   });
 });

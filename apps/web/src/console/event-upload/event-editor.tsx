@@ -46,7 +46,9 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
   const text = upload.text ?? preview?.eventFile.text ?? '';
   const fileName = preview?.eventFile.name ?? 'event.yaml';
   const isChange = eventId !== undefined;
-  const isClosed = isChange && result !== null;
+  // Until a preview has brought the text, an edit or a new plan would replace the event file with an empty one.
+  const hasText = upload.text !== undefined || preview !== null;
+  const isClosed = isChange && (result !== null || (!hasText && !reply.ok && !isRefusal(reply)));
   const choose = async (chosen: readonly File[]) => {
     if (chosen.length === 0 || isClosed) return;
     const isTooLarge = chosen.reduce((sum, { size }) => sum + size, 0) > MAX_UPLOAD_MIB * 2 ** 20;
@@ -128,9 +130,9 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
             <label for="event-file">
               <b>{fileName}</b>
             </label>
-            <a href={`data:text/yaml;charset=utf-8,${encodeURIComponent(text.toWellFormed())}`} download={fileName}>
+            {hasText && <a href={`data:text/yaml;charset=utf-8,${encodeURIComponent(text.toWellFormed())}`} download={fileName}>
               Download
-            </a>
+            </a>}
           </div>
           <textarea
             id="event-file"
@@ -139,7 +141,8 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
             rows={24}
             wrap="off"
             spellcheck={false}
-            readOnly={result !== null}
+            readOnly={result !== null || !hasText}
+            placeholder={hasText ? undefined : 'The event file has not been loaded.'}
             value={text}
             onInput={({ currentTarget }) => setUpload({ ...upload, text: currentTarget.value })}
           />
