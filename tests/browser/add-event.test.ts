@@ -183,7 +183,7 @@ describe('Add an event', { tags: 'chromium' }, () => {
     await heading(page, /1 seat is sold/);
 
     // E19: the buyer knows the corrected date already.
-    await page.getByRole('link', { name: 'Change' }).click();
+    await page.getByRole('link', { name: 'Change', exact: true }).click();
     await heading(page, /would not change/);
     await edit(page, '2020-02-05', '2999-02-05');
     await heading(page, /2999.* would have/);

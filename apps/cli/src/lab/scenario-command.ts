@@ -1,12 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import {
-  experiments,
-  isExperimentName,
-  parseMatrix,
-  planRun,
-  type Replay,
-  unknownName,
-} from '@seatlog/load-tests';
+import { experiments, isExperimentName, parseMatrix, planRun, type Replay, unknownName } from '@seatlog/load-tests';
 import { commandLine } from '@seatlog/runtime';
 import { typedArguments } from '../arguments.ts';
 import type { Context } from '../context.ts';

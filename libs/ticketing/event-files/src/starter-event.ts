@@ -136,7 +136,10 @@ export function checkPlan(file: InputFile): CheckedPlan {
     // A cell with a mistake has its problem already.
     problems.throwIfAny();
     // The index reports duplicate seats. It gets no categories, because the event file may still rename them.
-    void new SeatIndex(seats.map((seat) => ({ ...seat, category: '' })), problems);
+    void new SeatIndex(
+      seats.map((seat) => ({ ...seat, category: '' })),
+      problems,
+    );
     for (const all of Map.groupBy(seats, categoryOf).values()) reportPriceGaps(all, problems);
     problems.throwIfAny();
     return { name, seats, isSeatList, problems: [], warnings: problems.warnings };

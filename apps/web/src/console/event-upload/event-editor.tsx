@@ -1,11 +1,12 @@
 import type { EventOutcome, EventPreview, UploadedFile } from '@seatlog/contracts';
 import { performanceWithZone } from '@seatlog/seating-plans';
+import type { RefObject } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { FailureMessage, Loading, Page } from '../page.tsx';
 import { useAction } from '../use-action.ts';
 import { saveFile } from '../../page/download.ts';
 import { countOf } from '../../page/formats.ts';
-import { isRefusal } from '../../page/http.ts';
+import { isRefusal, type Reply } from '../../page/http.ts';
 import { HallPreview } from '../../seat-map/hall-preview.tsx';
 import { type Conflict, ConflictMessage } from './conflict.tsx';
 import type { Draft } from './draft.ts';
@@ -43,12 +44,12 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
   if (reply === null) return <Loading />;
   if (!reply.ok && (reply.status === 401 || reply.status === 403)) return <Loading failure={reply} />;
 
-  const text = upload.text ?? preview?.eventFile.text ?? '';
+  // Only a preview brings the text of the files. An edit before that would replace the event file with an empty one.
+  const loadedText = upload.text ?? preview?.eventFile.text;
+  const text = loadedText ?? '';
   const fileName = preview?.eventFile.name ?? 'event.yaml';
   const isChange = eventId !== undefined;
-  // Until a preview has brought the text, an edit or a new plan would replace the event file with an empty one.
-  const hasText = upload.text !== undefined || preview !== null;
-  const isClosed = isChange && (result !== null || (!hasText && !reply.ok && !isRefusal(reply)));
+  const isClosed = isChange && (result !== null || isNotLoaded(loadedText, reply));
   const choose = async (chosen: readonly File[]) => {
     if (chosen.length === 0 || isClosed) return;
     const isTooLarge = chosen.reduce((sum, { size }) => sum + size, 0) > MAX_UPLOAD_MIB * 2 ** 20;
@@ -126,25 +127,12 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
               {fileProblem}
             </p>
           )}
-          <div class={styles['row']}>
-            <label for="event-file">
-              <b>{fileName}</b>
-            </label>
-            {hasText && <a href={`data:text/yaml;charset=utf-8,${encodeURIComponent(text.toWellFormed())}`} download={fileName}>
-              Download
-            </a>}
-          </div>
-          <textarea
-            id="event-file"
-            ref={editor}
-            class="field mono"
-            rows={24}
-            wrap="off"
-            spellcheck={false}
-            readOnly={result !== null || !hasText}
-            placeholder={hasText ? undefined : 'The event file has not been loaded.'}
-            value={text}
-            onInput={({ currentTarget }) => setUpload({ ...upload, text: currentTarget.value })}
+          <EventFileField
+            name={fileName}
+            text={loadedText}
+            isLocked={result !== null}
+            editor={editor}
+            onEdit={(edited) => setUpload({ ...upload, text: edited })}
           />
         </div>
         <div aria-busy={!isCurrent}>
@@ -173,6 +161,49 @@ export function EventEditor({ eventId, initial, isDraft, onDiscard }: EventEdito
         </div>
       </div>
     </Page>
+  );
+}
+
+/** After a refusal, other files are the remedy, so they can be chosen. */
+function isNotLoaded(text: string | undefined, reply: Reply<EventPreview>): boolean {
+  return text === undefined && !reply.ok && !isRefusal(reply);
+}
+
+interface EventFileFieldProps {
+  readonly name: string;
+  /** Undefined until it has been loaded. */
+  readonly text: string | undefined;
+  readonly isLocked: boolean;
+  readonly editor: RefObject<HTMLTextAreaElement | null>;
+  readonly onEdit: (text: string) => void;
+}
+
+function EventFileField({ name, text, isLocked, editor, onEdit }: EventFileFieldProps) {
+  return (
+    <>
+      <div class={styles['row']}>
+        <label for="event-file">
+          <b>{name}</b>
+        </label>
+        {text !== undefined && (
+          <a href={`data:text/yaml;charset=utf-8,${encodeURIComponent(text.toWellFormed())}`} download={name}>
+            Download
+          </a>
+        )}
+      </div>
+      <textarea
+        id="event-file"
+        ref={editor}
+        class="field mono"
+        rows={24}
+        wrap="off"
+        spellcheck={false}
+        readOnly={isLocked || text === undefined}
+        placeholder={text === undefined ? 'The event file has not been loaded.' : undefined}
+        value={text ?? ''}
+        onInput={({ currentTarget }) => onEdit(currentTarget.value)}
+      />
+    </>
   );
 }
 

@@ -50,8 +50,14 @@ export function compareEvents(before: EventDefinition, after: EventDefinition, s
     const has = ({ flags }: HallSeat): boolean => flags.includes(flag);
     const name = flag.replace('-', ' ');
     return [
-      ...listSeats(`add the flag "${name}" to`, changed((a, b) => !has(a) && has(b))),
-      ...listSeats(`remove the flag "${name}" from`, changed((a, b) => has(a) && !has(b))),
+      ...listSeats(
+        `add the flag "${name}" to`,
+        changed((a, b) => !has(a) && has(b)),
+      ),
+      ...listSeats(
+        `remove the flag "${name}" from`,
+        changed((a, b) => has(a) && !has(b)),
+      ),
     ];
   });
   const moved = changed((a, b) => a.position?.x !== b.position?.x || a.position?.y !== b.position?.y);

@@ -1,10 +1,5 @@
 import type { ShopChange } from '@seatlog/booking';
-import {
-  applyShopChanges,
-  ContactRepository,
-  readEvent,
-  TicketRepository,
-} from '@seatlog/booking-database';
+import { applyShopChanges, ContactRepository, readEvent, TicketRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
 import { parseEvent } from '@seatlog/event-files';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
@@ -22,7 +17,14 @@ describe('E19: after a change that has put an event into the past', () => {
 
   async function apply(changes: object) {
     const sections = [{ name: 'A', rows: 1, seats: 2, price: 45 }];
-    const settings = { id: 'jazz', name: 'Jazz', timeZone: 'UTC', currency: 'EUR', refundableUntil: DEADLINE, sections };
+    const settings = {
+      id: 'jazz',
+      name: 'Jazz',
+      timeZone: 'UTC',
+      currency: 'EUR',
+      refundableUntil: DEADLINE,
+      sections,
+    };
     const bytes = Buffer.from(JSON.stringify({ ...settings, ...KNOWN, ...changes }));
     const file = parseEvent({ name: 'jazz.json', bytes }, () => expect.unreachable());
     return (await applyEventDefinitions(fixture.database, [file]))[0]!;
