@@ -13,5 +13,6 @@ export interface LogComponents {
   readonly producers: ProducerStateManager;
   readonly snapshots: ProducerSnapshots;
   readonly epochs: LeaderEpochFileCache;
+  readonly hadDamagedEnd: boolean;
   config: LogConfig;
 }

@@ -47,6 +47,8 @@ export interface PartitionLog {
   readonly queuedBytes: number;
   /** Why the log rejects all appends permanently; null while it works. */
   readonly failure: LogError | null;
+  /** Whether recovery cut off a damaged batch, or missed synced records. The log may then lack acknowledged records. */
+  readonly hadDamagedEnd: boolean;
 
   /**
    * Appends one or more whole batches as the leader, after writing offsets and leader epoch into the bytes. For an

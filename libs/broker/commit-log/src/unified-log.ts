@@ -90,6 +90,10 @@ export class UnifiedLog implements CleanableLog {
     return this.#components.config;
   }
 
+  get hadDamagedEnd(): boolean {
+    return this.#components.hadDamagedEnd;
+  }
+
   get logStartOffset(): number {
     return this.#logStartOffset;
   }

@@ -33,6 +33,7 @@ export function* openPartitionLog(
     producers: loaded.producers,
     snapshots: loaded.snapshots,
     epochs,
+    hadDamagedEnd: loaded.hadDamagedEnd,
     config,
   };
   const { logStartOffset } = loaded;

@@ -55,6 +55,7 @@ export interface LoadedLog {
   readonly hasChangedEpochs: boolean;
   /** Whether the file of the epochs ends with one that has no records, and that `epochs` therefore leaves out. */
   readonly hasRemovedEmptyEpoch: boolean;
+  readonly hadDamagedEnd: boolean;
 }
 
 /**
@@ -84,6 +85,7 @@ class LogLoader {
   readonly #trustedEnd: number;
   readonly #opened: LogSegment[] = [];
   #isRepaired = false;
+  #hadDamagedEnd = false;
   #isReplaying = false;
   #hasScannedMarker = false;
 
@@ -155,6 +157,7 @@ class LogLoader {
       epochs: [],
       hasChangedEpochs: false,
       hasRemovedEmptyEpoch: false,
+      hadDamagedEnd: false,
     };
   }
 
@@ -189,6 +192,7 @@ class LogLoader {
       epochs: this.#epochs.entries,
       hasChangedEpochs: JSON.stringify(epochsWithRecords) !== JSON.stringify(this.#epochs.entries),
       hasRemovedEmptyEpoch: epochsWithRecords.length < storedEpochs.length,
+      hadDamagedEnd: this.#hadDamagedEnd || active.nextOffset < this.#options.recoveryPoint,
     };
   }
 
@@ -359,6 +363,7 @@ class LogLoader {
     const corruption = scan.corruption;
     if (corruption !== null) {
       this.#assertRecoverable(segment, scan, corruption, isLast);
+      this.#hadDamagedEnd = true;
       const where = `cut at position ${scan.validBytes} of ${size}, offset ${scan.nextOffset}`;
       this.#report('warn', `${segment.path}: ${where} (batch with bad ${corruption})`);
       if (this.#options.wasOpen === true) yield* segment.detachReaders(scan.validBytes);
