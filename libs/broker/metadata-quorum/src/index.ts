@@ -33,6 +33,8 @@ export {
   validateTopicName,
 } from './controller/topic-name.ts';
 export * from './controller/scram-credentials.ts';
+export type { ReplicaLog } from './controller/replica-logs.ts';
+export * from './controller/unclean-recovery.ts';
 export * from './controller/update-features.ts';
 export * from './image/metadata-delta.ts';
 export * from './image/metadata-image.ts';

@@ -42,6 +42,7 @@ import type { HttpAddress, NodeOptions, NodeState, RunningNode } from './node-op
 import type { DescribedQuorum } from './raft/metadata-quorum.ts';
 import { QuorumMember } from './raft/quorum-member.ts';
 import { BrokerMetadataPublisher, type LoadProgress } from './replicas/broker-metadata-publisher.ts';
+import { leaderlessLogs } from './replicas/leaderless-logs.ts';
 import { ReplicaManager } from './replicas/replica-manager.ts';
 import { Router } from './requests/router.ts';
 import type { BrokerServices } from './requests/services.ts';
@@ -136,6 +137,7 @@ class Broker implements RunningBroker {
       directoryId,
       previousBrokerEpoch,
       capacity: () => this.#capacity(openFiles),
+      leaderlessLogs: () => leaderlessLogs(quorum.image, replicas, directory),
     });
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     replicas.connect({ metadata: quorum, controller: proposals, brokerEpoch });
@@ -305,7 +307,7 @@ class Broker implements RunningBroker {
     await this.#metadataPublisher.load(quorum.image);
     assertCompleteLogs(this.#directory);
     quorum.attach(this.#metadataPublisher.apply);
-    this.#replicas.disk.start(this.#directory, () => this.#lifecycle.capacityChanged());
+    this.#replicas.disk.start(this.#directory, () => this.#lifecycle.sendHeartbeatSoon());
     this.services.groups.start();
     this.services.transactions.start();
     await this.#lifecycle.unfence();

@@ -138,13 +138,15 @@ describe('incrementalAlterConfigs', () => {
     },
   );
 
-  it('R20: elects any active replica of a leaderless partition when unclean elections are enabled', () => {
+  it('R20: elects an active replica of a leaderless partition when unclean elections are enabled', () => {
     const cluster = TestCluster.withBrokers(1, 2);
     cluster.create('a', { assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }] });
     for (const id of [2, 1]) cluster.fence(id);
     cluster.start(2);
+    cluster.recover();
     expect(cluster.partition('a')).toMatchObject({ leader: -1 });
     cluster.decide(alter(cluster, topic(alteration(SET, 'unclean.leader.election.enable', 'true'))));
+    cluster.recover();
     expect(cluster.partition('a')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 });
   });
 

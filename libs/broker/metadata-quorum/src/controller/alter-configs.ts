@@ -12,8 +12,6 @@ import type { ControllerResult, ItemError } from './controller-result.ts';
 import { ApiError, findDuplicates, runForItem } from './controller-result.ts';
 import { generateLeaderAndIsrUpdates } from './leadership-rules.ts';
 
-const electionConfigs: ReadonlySet<string> = new Set(['min.insync.replicas', 'unclean.leader.election.enable']);
-
 export const ConfigOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
 export type AlterConfigsRequest = RequestData<typeof apis.incrementalAlterConfigs>;
@@ -167,14 +165,14 @@ function items(list: string): readonly string[] {
     .filter((item) => item !== '');
 }
 
-/** Returns the partition changes that follow from a new `min.insync.replicas` or `unclean.leader.election.enable`. */
+/** Returns the partition changes that follow from a new `min.insync.replicas`. */
 function partitionChangesAfter(
   image: MetadataImage,
   { resourceType, resourceName }: AlterConfigsResource,
   changes: readonly ConfigRecord[],
   schema: ConfigSchema,
 ): readonly MetadataRecord[] {
-  if (!changes.some(({ name }) => electionConfigs.has(name))) return [];
+  if (!changes.some(({ name }) => name === 'min.insync.replicas')) return [];
   const after = applyRecords(image, changes);
   const named = after.topics.get(resourceName);
   const topics = resourceType === ResourceType.TOPIC ? new Map(named && [[resourceName, named]]) : after.topics;

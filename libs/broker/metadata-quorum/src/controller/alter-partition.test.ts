@@ -94,7 +94,8 @@ describe('alterPartitions', () => {
   it('R20: accepts that a recovering leader has recovered', () => {
     const { cluster, propose, members } = threeBrokers();
     for (const id of [3, 2]) cluster.fence(id);
-    cluster.start(1);
+    for (const id of [1, 2, 3]) cluster.start(id);
+    cluster.recover();
     const { leaderEpoch, partitionEpoch, leaderRecoveryState } = cluster.partition('a');
     expect(leaderRecoveryState).toBe(1);
     cluster.decide(propose({ leaderEpoch, partitionEpoch, isr: members(1) }));

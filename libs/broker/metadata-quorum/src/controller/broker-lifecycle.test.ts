@@ -125,17 +125,12 @@ describe('leadership and ISR', () => {
     });
   });
 
-  it('R20: elects the last known leader after an unclean shutdown and marks the partition as RECOVERING', () => {
+  it('F25: does not elect the last known leader after an unclean shutdown, before the logs are compared', () => {
     const cluster = threeBrokers();
     cluster.fence(3);
     cluster.fence(2);
     cluster.start(1);
-    expect(cluster.partition('a')).toMatchObject({
-      leader: 1,
-      leaderEpoch: 2,
-      isr: [1],
-      leaderRecoveryState: 1,
-    });
+    expect(cluster.partition('a')).toMatchObject({ leader: -1, isr: [], elr: [], lastKnownElr: [1] });
   });
 
   it('R20: does not mark the partition as RECOVERING after a clean shutdown', () => {
@@ -154,11 +149,12 @@ describe('leadership and ISR', () => {
     expect(cluster.partition('a')).toMatchObject({ isr: [1, 2], elr: [] });
   });
 
-  it('R20: elects any active replica only if unclean elections are enabled', () => {
+  it('R20: elects a replica outside the ELR only if unclean elections are enabled', () => {
     for (const allowed of ['false', 'true', ' True']) {
       const cluster = threeBrokers({ 'unclean.leader.election.enable': allowed });
       for (const id of [3, 2, 1]) cluster.fence(id);
       cluster.unfence(2);
+      cluster.recover();
       expect(cluster.partition('a')).toMatchObject(
         allowed !== 'false' ? { leader: 2, isr: [2], leaderRecoveryState: 1 } : { leader: -1, isr: [] },
       );

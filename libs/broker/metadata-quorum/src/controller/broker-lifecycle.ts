@@ -55,6 +55,8 @@ export function registerBroker(
   }
   const brokerEpoch = image.lastOffset + 1;
   const isCleanRestart = existing !== undefined && existing.epoch === request.previousBrokerEpoch;
+  const formerDirs = existing?.logDirs ?? [];
+  const hasNewDisk = !isCleanRestart && formerDirs.length > 0 && !formerDirs.some((id) => request.logDirs.includes(id));
   return {
     records: [
       {
@@ -70,7 +72,9 @@ export function registerBroker(
         inControlledShutdown: false,
         logDirs: request.logDirs,
       },
-      ...(existing === undefined ? [] : removeFromIsrAndLeadership(image, request.brokerId, schema, !isCleanRestart)),
+      ...(existing === undefined
+        ? []
+        : removeFromIsrAndLeadership(image, request.brokerId, schema, !isCleanRestart, hasNewDisk)),
     ],
     response: successResponse(brokerEpoch),
   };
@@ -170,6 +174,7 @@ function removeFromIsrAndLeadership(
   brokerId: number,
   schema: ConfigSchema,
   isUnclean: boolean,
+  hasNewDisk = false,
 ): readonly MetadataRecord[] {
   const isAcceptableLeader = (id: number): boolean => id !== brokerId && isActive(image.brokers.get(id));
   const targetsOf = (partition: PartitionImage): LeadershipTargets | null => {
@@ -177,6 +182,7 @@ function removeFromIsrAndLeadership(
     if (!isInSyncOrLeader && !(isUnclean && partition.elr.includes(brokerId))) return null;
     return {
       isr: partition.isr.filter((id) => id !== brokerId),
+      hasNewDisk,
       ...(isUnclean ? { uncleanShutdownReplicas: new Set([brokerId]) } : {}),
     };
   };

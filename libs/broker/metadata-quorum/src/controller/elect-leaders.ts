@@ -2,18 +2,19 @@
  * Leader elections that a client (ElectLeaders) or the controller's own leader balancing requests.
  *
  * A preferred election makes the first replica of the assignment the leader, if it is active and in sync. An unclean
- * election makes any active replica the leader of a leaderless partition. Acknowledged records may be missing then, so
- * the partition is RECOVERING.
+ * election makes the active replica with the most complete log the leader of a leaderless partition. Acknowledged
+ * records may be missing then, so the partition is RECOVERING, and the result says what each replica has.
  */
 import { type apis, ErrorCode, type RequestData, type ResponseData } from '@seatlog/kafka-protocol';
 import type { MetadataImage, PartitionImage, TopicImage } from '../image/metadata-image.ts';
 import { isActive, NO_LEADER } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import type { ConfigSchema } from './config-schema.ts';
-import type { ControllerResult } from './controller-result.ts';
-import { ApiError, findDuplicates, runForItem } from './controller-result.ts';
+import type { ControllerResult, ItemError } from './controller-result.ts';
+import { ApiError, catchApiError, findDuplicates } from './controller-result.ts';
 import { leadershipRules } from './leadership-rules.ts';
 import { buildPartitionChange } from './partition-change-builder.ts';
+import { type LogReports, noLogReports, UncleanRecovery } from './unclean-recovery.ts';
 
 export const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
 
@@ -29,6 +30,7 @@ interface ElectionContext {
   readonly image: MetadataImage;
   readonly schema: ConfigSchema;
   readonly unclean: boolean;
+  readonly reports: LogReports;
   readonly records: MetadataRecord[];
 }
 
@@ -40,6 +42,7 @@ export function electLeaders(
   image: MetadataImage,
   { electionType, topicPartitions }: ElectLeadersRequest,
   schema: ConfigSchema,
+  reports: LogReports = noLogReports,
 ): ControllerResult<ElectLeadersResponse> {
   if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN) {
     return {
@@ -48,7 +51,7 @@ export function electLeaders(
     };
   }
   const records: MetadataRecord[] = [];
-  const context = { image, schema, unclean: electionType === ElectionType.UNCLEAN, records };
+  const context = { image, schema, unclean: electionType === ElectionType.UNCLEAN, reports, records };
   const replicaElectionResults =
     topicPartitions === null ? electAll(context) : electPartitions(context, topicPartitions);
   return { records, response: { errorCode: ErrorCode.NONE, replicaElectionResults } };
@@ -64,7 +67,7 @@ function electPartitions(
     topic,
     partitionResult: partitions.map((id) => ({
       partitionId: id,
-      ...runForItem(() => {
+      ...resultOf(() => {
         if (duplicates.has(`${topic}-${id}`)) {
           throw new ApiError(ErrorCode.INVALID_REQUEST, 'The request contains this partition more than once.');
         }
@@ -73,7 +76,7 @@ function electPartitions(
         if (found === undefined || partition === undefined) {
           throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${topic}-${id} does not exist.`);
         }
-        electLeader(context, found, partition);
+        return electLeader(context, found, partition);
       }),
     })),
   }));
@@ -86,18 +89,26 @@ function electAll(context: ElectionContext): ElectLeadersResponse['replicaElecti
       partitionResult: topic.partitions
         .map((partition) => ({
           partitionId: partition.index,
-          ...runForItem(() => electLeader(context, topic, partition)),
+          ...resultOf(() => electLeader(context, topic, partition)),
         }))
         .filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED),
     }))
     .filter(({ partitionResult }) => partitionResult.length > 0);
 }
 
+function resultOf(elect: () => string | null): ItemError {
+  return catchApiError<ItemError>(
+    () => ({ errorCode: ErrorCode.NONE, errorMessage: elect() }),
+    ({ errorCode, message }) => ({ errorCode, errorMessage: message }),
+  );
+}
+
+/** Returns the message for the operator; null for a preferred election. */
 function electLeader(
-  { image, schema, unclean, records }: ElectionContext,
+  { image, schema, unclean, reports, records }: ElectionContext,
   topic: TopicImage,
   partition: PartitionImage,
-): void {
+): string | null {
   const isNotNeeded = unclean ? partition.leader !== NO_LEADER : partition.leader === partition.replicas[0];
   if (isNotNeeded) throw new ApiError(ErrorCode.ELECTION_NOT_NEEDED, 'The partition already has this leader.');
   if (records.length >= MAX_ELECTIONS_PER_REQUEST) {
@@ -106,8 +117,9 @@ function electLeader(
       `A request can elect at most ${MAX_ELECTIONS_PER_REQUEST} leaders; send another request for the remaining partitions.`,
     );
   }
-  const rules = { ...leadershipRules(image, schema, topic.name), isUncleanElectionEnabled: unclean };
-  const record = buildPartitionChange(topic.id, partition, { isPreferredElection: !unclean }, rules);
+  const recovery = unclean ? new UncleanRecovery(image, { topic, partition }, reports) : null;
+  const targets = recovery === null ? { isPreferredElection: true } : { uncleanLeaders: recovery.forcedLeaders() };
+  const record = buildPartitionChange(topic.id, partition, targets, leadershipRules(image, schema, topic.name));
   if (record === null) {
     throw unclean
       ? new ApiError(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'None of the replicas is active.')
@@ -117,6 +129,7 @@ function electLeader(
         );
   }
   records.push(record);
+  return recovery && `Elected broker ${record.leader}; records that it lacks are lost. ${recovery.describe()}`;
 }
 
 export interface BalanceSettings {

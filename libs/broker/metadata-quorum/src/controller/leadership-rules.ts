@@ -44,6 +44,10 @@ export function minInsyncReplicas(image: MetadataImage, schema: ConfigSchema, to
   return Number.isInteger(value) && value >= 1 ? value : 1;
 }
 
+export function syncsEachRecord(image: MetadataImage, schema: ConfigSchema, topic: string): boolean {
+  return Number(effectiveConfig(image, schema, topic, 'flush.messages')) === 1;
+}
+
 function uncleanLeaderElection(image: MetadataImage, schema: ConfigSchema, topic: string): boolean {
   return effectiveConfig(image, schema, topic, 'unclean.leader.election.enable').trim().toLowerCase() === 'true';
 }

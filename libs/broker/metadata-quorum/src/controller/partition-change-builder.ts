@@ -12,8 +12,9 @@
  * 2. the current leader, if it is still valid;
  * 3. the first active replica, in assignment order, of the ISR, or of the eligible leader replicas if the ISR is
  *   empty;
- * 4. if both are empty, the last known leader, if there is exactly one and it is active (unclean: RECOVERING);
- * 5. any active replica, if unclean elections are enabled (RECOVERING);
+ * 4. the only replica of the partition, if it is active (unclean: RECOVERING);
+ * 5. the first active replica that the caller has chosen for an unclean election (RECOVERING), usually by the logs that
+ *   `unclean-recovery.ts` compares;
  * 6. none.
  *
  * A leader from outside the ISR becomes the only ISR member.
@@ -40,7 +41,7 @@ export interface LeadershipRules {
   readonly isAcceptableLeader: (brokerId: number) => boolean;
   readonly minInsyncReplicas: number;
   readonly isUncleanElectionEnabled: boolean;
-  /** If false, there are no eligible leader replicas, and the last member never leaves the ISR. */
+  /** If false, there are no eligible leader replicas, and the last member leaves the ISR only with its disk. */
   readonly isElrEnabled: boolean;
   readonly directoryOf: (brokerId: number) => string;
 }
@@ -51,6 +52,10 @@ export interface LeadershipTargets {
   readonly leaderRecoveryState?: number;
   readonly assignment?: ReplicaAssignment;
   readonly isPreferredElection?: boolean;
+  /** The replicas that may lead if no member of the ISR or the ELR can, the best first. */
+  readonly uncleanLeaders?: readonly number[];
+  /** Whether the replica that leaves the ISR has a new disk. It then leaves even as the last member. */
+  readonly hasNewDisk?: boolean;
 }
 
 interface Candidates {
@@ -77,13 +82,13 @@ export function buildPartitionChange(
   const rules = { ...baseRules, isAcceptableLeader };
   const uncleanReplicas = targets.uncleanShutdownReplicas ?? new Set<number>();
   const targetIsr = targets.isr ?? partition.isr;
-  const shouldKeepIsr = targetIsr.length === 0 && !rules.isElrEnabled;
+  const shouldKeepIsr = targetIsr.length === 0 && !rules.isElrEnabled && targets.hasNewDisk !== true;
   const proposed = maybeCompleteReassignment(
     targets.assignment ?? partition,
     shouldKeepIsr ? partition.isr : targetIsr,
   );
   const candidates = candidatesOf(partition, proposed, uncleanReplicas);
-  const { leader, unclean } = elect(partition.leader, candidates, targets.isPreferredElection === true, rules);
+  const { leader, unclean } = elect(partition.leader, candidates, targets, rules);
   const { assignment, isr } = afterElection(proposed, leader, unclean);
   const isAssigned = (id: number): boolean => assignment.replicas.includes(id);
   const remaining = candidatesOf(partition, { assignment, isr }, uncleanReplicas);
@@ -126,8 +131,8 @@ function afterElection({ assignment, isr }: AssignmentAndIsr, leader: number, un
 
 function elect(
   currentLeader: number,
-  { replicas, isr, elr, lastKnownElr }: Candidates,
-  isPreferredElection: boolean,
+  { replicas, isr, elr }: Candidates,
+  { isPreferredElection = false, uncleanLeaders = [] }: LeadershipTargets,
   rules: LeadershipRules,
 ): ElectionResult {
   const inSync = isr.length > 0 ? isr : elr;
@@ -135,12 +140,7 @@ function elect(
   const order = [...(isPreferredElection ? replicas.slice(0, 1) : []), currentLeader, ...replicas];
   const cleanLeader = order.find(isValidNewLeader);
   if (cleanLeader !== undefined) return { leader: cleanLeader, unclean: false };
-  const [lastKnown] = lastKnownElr;
-  const hasSingleLastKnown = lastKnownElr.length === 1 && isr.length === 0 && elr.length === 0;
-  if (rules.isElrEnabled && hasSingleLastKnown && lastKnown !== undefined && rules.isAcceptableLeader(lastKnown)) {
-    return { leader: lastKnown, unclean: true };
-  }
-  const uncleanLeader = rules.isUncleanElectionEnabled ? replicas.find(rules.isAcceptableLeader) : undefined;
+  const uncleanLeader = (replicas.length === 1 ? replicas : uncleanLeaders).find(rules.isAcceptableLeader);
   return uncleanLeader === undefined ? { leader: NO_LEADER, unclean: false } : { leader: uncleanLeader, unclean: true };
 }
 

@@ -98,6 +98,7 @@ describe('reassigning a partition', () => {
     cluster.move([1]);
     cluster.fence(2);
     cluster.fence(3);
+    cluster.recover();
     const recovering = { isr: [1], leader: 1, leaderRecoveryState: 1 };
     expect(cluster.moved).toMatchObject({ ...recovering, replicas: [1, 2, 3], removingReplicas: [2, 3] });
   });

@@ -108,7 +108,7 @@ function changeReassignment(
   const rules = leadershipRules(image, schema, topic.name);
   const isTarget = (id: number): boolean => assignment.replicas.includes(id);
   const isr = partition.isr.filter(isTarget);
-  // Replicas that can be elected cleanly, or else the last known leader that the partition waits for.
+  // Replicas that can be elected cleanly, or else the last known leader, which may be the only one with all records.
   const eligible = [...partition.isr, ...partition.elr];
   const electableReplicas = eligible.length > 0 ? eligible : partition.lastKnownElr;
   const losesElectableReplicas = electableReplicas.length > 0 && !electableReplicas.some(isTarget);
@@ -118,7 +118,8 @@ function changeReassignment(
       'None of the target replicas is in sync: the reassignment would need an unclean election, which is disabled for this topic.',
     );
   }
-  return buildPartitionChange(topic.id, partition, { isr, assignment }, rules);
+  const uncleanLeaders = losesElectableReplicas ? assignment.replicas : [];
+  return buildPartitionChange(topic.id, partition, { isr, assignment, uncleanLeaders }, rules);
 }
 
 export type OngoingTopicReassignment = ResponseData<typeof apis.listPartitionReassignments>['topics'][number];

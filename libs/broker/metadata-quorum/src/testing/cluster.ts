@@ -7,8 +7,9 @@ import { createTopics } from '../controller/create-topics.ts';
 import type { ControllerResult } from '../controller/controller-result.ts';
 import { bootstrapRecords } from '../controller/features.ts';
 import { randomUuid } from '../controller/random-uuid.ts';
+import { recoverPartitions } from '../controller/unclean-recovery.ts';
 import type { MetadataImage, PartitionImage } from '../image/metadata-image.ts';
-import { emptyImage, ResourceType } from '../image/metadata-image.ts';
+import { emptyImage, isActive, ResourceType } from '../image/metadata-image.ts';
 import { applyRecords } from '../image/image-draft.ts';
 import type { MetadataRecord } from '../records/metadata-record.ts';
 import type { Random } from '@seatlog/runtime';
@@ -69,6 +70,13 @@ export class TestCluster {
 
   unfence(id: number): void {
     this.decide(unfenceBroker(this.image, id, this.epochOf(id), testSchema));
+  }
+
+  /** Runs the unclean recovery. The active brokers report equal logs. */
+  recover(): void {
+    const log = { logEndOffset: 1, epochs: [{ epoch: 0, startOffset: 0 }], isSynced: false };
+    const logOf = (id: number) => (isActive(this.image.brokers.get(id)) ? log : undefined);
+    this.decide(recoverPartitions(this.image, { logOf, stateOf: () => 'silent' }, testSchema));
   }
 
   /** The leader of a partition proposes an ISR. Returns the error code. */

@@ -8,7 +8,7 @@ import { type TestCluster, testSchema } from './cluster.ts';
 export type PartitionStep =
   | { readonly type: 'move'; readonly topic: string; readonly replicas: readonly number[] | null }
   | { readonly type: 'elect'; readonly unclean: boolean }
-  | { readonly type: 'balance' }
+  | { readonly type: 'balance' | 'recover' }
   /** A broker reports its replicas of a topic as offline, or as online in one of its directories. */
   | { readonly type: 'lose' | 'find'; readonly topic: string; readonly broker: number }
   /** The leaders of a topic propose all replicas that can be in sync, sometimes without one of them. */
@@ -24,7 +24,7 @@ export const partitionStep: fc.Arbitrary<PartitionStep> = fc.oneof(
     replicas: fc.option(fc.uniqueArray(broker, { minLength: 1, maxLength: 3 }), { freq: 4 }),
   }),
   fc.record({ type: fc.constant('elect'), unclean: fc.boolean() }),
-  fc.record({ type: fc.constant('balance') }),
+  fc.record({ type: fc.constantFrom('balance', 'recover') }),
   fc.record({ type: fc.constantFrom('lose', 'find'), topic, broker }),
   fc.record({ type: fc.constant('synchronize'), topic, without: fc.integer({ min: 1, max: 8 }) }),
 );
@@ -45,6 +45,8 @@ export function applyPartitionStep(cluster: TestCluster, step: PartitionStep): v
       return void cluster.decide(
         maybeBalancePartitionLeaders(image, { imbalancePercentage: 10, maxElections: 3 }, testSchema),
       );
+    case 'recover':
+      return cluster.recover();
     case 'lose':
     case 'find':
       return reportDirectories(cluster, step.topic, step.broker, step.type === 'lose');

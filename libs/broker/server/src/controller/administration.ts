@@ -5,12 +5,15 @@
 import type { AnyApi, RequestOf, ResponseInput } from '@seatlog/kafka-protocol';
 import type { BrokerCapacities, ControllerFeatures, CreateTopicsContext } from '@seatlog/metadata-quorum';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import type { Logger } from '../logger.ts';
 import type { Handler, HandlerDefinition } from '../requests/handler.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
+import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
 
 export interface AdministrationServices {
   readonly config: BrokerConfig;
-  readonly metadata: MetadataService;
+  readonly log: Logger;
+  readonly metadata: MetadataService & Partial<Pick<MetadataQuorum, 'term'>>;
   readonly topicCreation: CreateTopicsContext;
   /** Only controllers have it. */
   readonly controller?: { readonly capacities: BrokerCapacities };

@@ -10,6 +10,7 @@ import { isIPv4 } from 'node:net';
 import { type Api, apis, decodeResponse, encodeRequest, ErrorCode } from '@seatlog/kafka-protocol';
 import type { MetadataImage } from '@seatlog/metadata-quorum';
 import type { Clock, Timers } from '@seatlog/runtime';
+import { silentLogger } from '../logger.ts';
 import type { HandlerDefinition, RequestContext } from '../requests/handler.ts';
 import type { MetadataService } from '../metadata/metadata-service.ts';
 import type { AdministrationDefinition, AdministrationServices } from './administration.ts';
@@ -150,6 +151,7 @@ function withMetadata(
   return {
     config,
     topicCreation,
+    log: silentLogger,
     metadata: { image, controllerId, clusterId, nodeId, subscribe: () => () => {}, change },
   };
 }

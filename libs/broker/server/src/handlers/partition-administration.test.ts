@@ -42,9 +42,10 @@ describe('ElectLeaders', () => {
     expect(partition()?.leader).toBe(-1);
     const topicPartitions = [{ topic: 'a', partitions: [0] }];
     const response = broker.client(apis.electLeaders, electLeaders).call(1, { electionType: 1, topicPartitions });
+    const errorMessage = expect.stringContaining('Broker 1 is not running, and had all committed records.');
     expect(response).toMatchObject({
       errorCode: 0,
-      replicaElectionResults: [{ partitionResult: [{ errorCode: 0, errorMessage: null }] }],
+      replicaElectionResults: [{ partitionResult: [{ errorCode: 0, errorMessage }] }],
     });
     expect(partition()).toMatchObject({ leader: 2, leaderRecoveryState: 1 });
   });

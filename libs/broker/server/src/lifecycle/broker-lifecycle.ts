@@ -18,6 +18,7 @@ import type { BrokerConfig } from '../config/broker-config.ts';
 import type { ControllerRequests } from '../controller/controller-requests.ts';
 import type { Logger } from '../logger.ts';
 import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
+import { hasLostLeader, type LeaderlessLog } from '../replicas/leaderless-logs.ts';
 import {
   type LifecycleEffect,
   type LifecycleEvent,
@@ -43,6 +44,8 @@ export interface BrokerLifecycleOptions {
   readonly previousBrokerEpoch: number | null;
   /** Sent with each heartbeat, so that the controller can refuse partitions that do not fit. */
   readonly capacity?: () => BrokerCapacity;
+  /** Sent with each heartbeat, so that the controller can elect the replica with the most complete log. */
+  readonly leaderlessLogs?: () => readonly LeaderlessLog[];
 }
 
 interface PendingCall<Value> {
@@ -72,7 +75,10 @@ export class BrokerLifecycle {
       previousBrokerEpoch: options.previousBrokerEpoch ?? -1,
     });
     this.#unsubscribe = [
-      options.quorum.subscribe((image) => this.#imageApplied(image.lastOffset)),
+      options.quorum.subscribe((image, previous) => {
+        this.#imageApplied(image.lastOffset);
+        if (hasLostLeader(options.quorum.nodeId, image, previous)) this.sendHeartbeatSoon();
+      }),
       options.quorum.onLeaderChange(({ id }) => {
         this.#updateNoControllerTimeout();
         if (id !== -1) this.#step({ type: 'controller-changed' });
@@ -126,8 +132,8 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Sends the next heartbeat early. */
-  capacityChanged(): void {
+  /** Called when something that the heartbeats report has changed. */
+  sendHeartbeatSoon(): void {
     this.#step({ type: 'capacity-changed' });
   }
 
@@ -220,6 +226,7 @@ export class BrokerLifecycle {
       wantShutDown,
       offlineLogDirs: [],
       ...this.#options.capacity?.(),
+      leaderlessLogs: this.#options.leaderlessLogs?.() ?? null,
     };
     channel.send(apis.brokerHeartbeat, apis.brokerHeartbeat.maxVersion, request, this.#requestOptions(), (outcome) =>
       this.#step(

@@ -65,11 +65,12 @@ describe('a leader from outside the ISR', () => {
     for (const topic of ['rows', 'seats-too']) await cluster.assignTopic(topic);
     const topics = ['seats', 'rows', 'seats-too'];
     const partitions = () => topics.map((topic) => cluster.image.topics.get(topic)?.partitions[0]);
-    for (const id of [3, 1, 2]) cluster.fence(id);
-    await cluster.settle();
     for (const topic of topics) cluster.setTopicConfig(topic, 'unclean.leader.election.enable', 'true');
     const requests = cluster.holdRequests();
+    cluster.fence(3);
     cluster.unfence(3);
+    for (const id of [1, 2]) cluster.fence(id);
+    await cluster.advance(1);
     for (const id of [1, 2]) cluster.unfence(id);
     await cluster.advance(2000);
     expect(partitions()).toMatchObject(topics.map(() => ({ leader: 3, isr: [3], leaderRecoveryState: 1 })));

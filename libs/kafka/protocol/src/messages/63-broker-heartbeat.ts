@@ -1,5 +1,5 @@
 import { defineApi } from '../api.ts';
-import { array, boolean, int16, int32, int64 } from '../schema/field.ts';
+import { array, boolean, int16, int32, int64, uuid } from '../schema/field.ts';
 
 export const brokerHeartbeat = defineApi({
   key: 63,
@@ -17,6 +17,19 @@ export const brokerHeartbeat = defineApi({
     // Seatlog's own fields. Their tags are far from Kafka's, and a controller that does not know them skips them.
     maxReplicas: int32('2+', { tag: 10_000, default: -1 }),
     isDiskFull: boolean('2+', { tag: 10_001, default: false }),
+    // The broker's replicas of partitions without a leader. `logEndOffset` is -1 for a log that cannot be opened.
+    leaderlessLogs: array(
+      '2+',
+      {
+        topicId: uuid('2+'),
+        partitionIndex: int32('2+'),
+        leaderEpoch: int32('2+'),
+        logEndOffset: int64('2+'),
+        epochs: array('2+', { epoch: int32('2+'), startOffset: int64('2+') }),
+        isSynced: boolean('2+'),
+      },
+      { tag: 10_002, nullable: '2+', default: null },
+    ),
   },
   response: {
     throttleTimeMs: int32('0+'),
