@@ -3,6 +3,8 @@ import type { Mutant } from './mutants.ts';
 const ALTER_PARTITION = 'libs/broker/metadata-quorum/src/controller/alter-partition.ts';
 const LIFECYCLE = 'libs/broker/metadata-quorum/src/controller/broker-lifecycle.ts';
 const LEADERSHIP = 'libs/broker/metadata-quorum/src/controller/partition-change-builder.ts';
+const RECOVERY = 'libs/broker/metadata-quorum/src/controller/unclean-recovery.ts';
+const REPLICA_LOGS = 'libs/broker/metadata-quorum/src/controller/replica-logs.ts';
 const PRODUCERS = 'libs/broker/commit-log/src/producers/producer-state-manager.ts';
 
 export const controllerMutants: readonly Mutant[] = [
@@ -71,6 +73,28 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'const isValidNewLeader = (id: number): boolean => inSync.includes(id) && rules.isAcceptableLeader(id);',
     replace:
       'const isValidNewLeader = (id: number): boolean => (inSync.length < 2 || inSync.includes(id)) && rules.isAcceptableLeader(id);',
+  },
+  {
+    id: 'elect-last-known-leader',
+    rule: 'F25: without an ISR and an ELR, the replica with the most complete log leads',
+    file: RECOVERY,
+    find: 'if (isr.length + elr.length > 0) return [];',
+    replace: 'if (isr.length + elr.length > 0) return []; if (this.#lastLeader >= 0) return [this.#lastLeader];',
+  },
+  {
+    id: 'recover-without-absent-replicas',
+    rule: 'F25: an election by the logs waits for replicas that may have more records',
+    file: RECOVERY,
+    find: 'this.#logs.size === replicas.length ?',
+    replace: 'this.#logs.size > 0 ?',
+  },
+  {
+    id: 'elect-diverged-log',
+    rule: 'F25: a log that has diverged from the log of the last leader does not win',
+    file: REPLICA_LOGS,
+    find: 'lastLeaderLog === undefined || continues(log, lastLeaderLog)',
+    replace: 'log.logEndOffset >= 0',
+    test: 'has diverged from the log of the last leader',
   },
   {
     id: 'elr-with-sufficient-isr',

@@ -72,8 +72,8 @@ export const diskMutants: readonly Mutant[] = [
     id: 'last-member-leaves',
     rule: 'R14: without ELR the last member stays in the ISR',
     file: LEADERSHIP,
-    find: 'const shouldKeepIsr = targetIsr.length === 0 && !rules.isElrEnabled;',
-    replace: 'const shouldKeepIsr = targetIsr.length < 0 && !rules.isElrEnabled;',
+    find: 'const shouldKeepIsr = targetIsr.length === 0 &&',
+    replace: 'const shouldKeepIsr = targetIsr.length < 0 &&',
     test: 'a partition waits for the last member of its ISR',
   },
   {

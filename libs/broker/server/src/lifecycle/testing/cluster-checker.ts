@@ -98,6 +98,7 @@ export class ClusterChecker implements ObservedBrokers {
   }
 
   forget(id: number): void {
+    for (const partition of this.partitions.values()) this.attempt(() => partition.onBrokerEnd(id));
     this.#observed.delete(id);
   }
 
@@ -176,7 +177,11 @@ export class ClusterChecker implements ObservedBrokers {
     this.#trace(`LEADS ${name} ${describe(next)}`);
     checker.onChange(previous);
     expect(leader === NO_LEADER || isr.includes(leader), 'the leader is in the ISR');
-    expect(this.#hasElr || (isr.length > 0 && elr.length === 0), 'without ELR, the last member stays in the ISR');
+    const mayHaveNewDisk = replicas.some((id) => this.lossyBrokers.has(id));
+    expect(
+      this.#hasElr || ((isr.length > 0 || mayHaveNewDisk) && elr.length === 0),
+      'without ELR, the last member stays in the ISR',
+    );
     expect(leader === previous.leader || !isReplicaOffline(next, leader), 'a new leader is online');
     expect(
       isr.every((id) => replicas.includes(id) && !elr.includes(id)),
@@ -203,7 +208,10 @@ export class ClusterChecker implements ObservedBrokers {
       'an election from outside the ISR and the ELR is marked as unclean',
     );
     const isLossy = isDirect ? this.lossyBrokers.has(leader) : this.lossyBrokers.size > 0;
-    const isUnproven = isUnclean || !isDirect || (!this.#hasElr && isr.length === 1 && isLossy);
-    if (isUnproven && (isLossy || this.#profile.allowsUncleanElections)) checker.mayHaveLostRecords = true;
+    // Without ELR, the last member of the ISR leads again on the same disk, whatever it has lost.
+    const isLastMember = !this.#hasElr && isLossy && (!isDirect || (!isUnclean && isr.length === 1));
+    const isUnproven = isUnclean || !isDirect;
+    if (isLastMember || (isUnproven && this.#profile.allowsUncleanElections)) checker.mayHaveLostRecords = true;
+    else if (isUnproven) checker.checkRecovery(previous.lastKnownElr[0] ?? previous.leader);
   }
 }

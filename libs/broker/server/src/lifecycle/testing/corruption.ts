@@ -50,7 +50,7 @@ export class Corruption {
     if (victim?.isHealthy !== true) return;
     const { id } = victim.node;
     const image = this.#checker.partitions.get(NAME)?.image;
-    const isAwaited = image?.leader === NO_LEADER && image.elr.includes(id);
+    const isAwaited = image?.leader === NO_LEADER && (image.elr.includes(id) || isReplicaOffline(image, id));
     if (isAwaited || this.#checker.replica(id, TOPIC, PARTITION) === undefined) victim.wipe(0);
   }
 

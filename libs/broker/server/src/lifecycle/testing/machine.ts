@@ -60,7 +60,7 @@ export class Machine {
   }
 
   /** Ends the process, also while it starts or stops, and starts another after `downMs`. */
-  kill(type: 'process' | 'power', downMs: number): void {
+  kill(type: 'process' | 'power', downMs: number, mayStart = (): boolean => true): void {
     const { id, files } = this.node;
     this.#trace(`loses its ${type}`);
     this.#checker.forget(id);
@@ -72,15 +72,17 @@ export class Machine {
     this.#process.abort();
     this.state = 'down';
     this.stallsSyncs = false;
-    this.#cluster.clock.schedule(Math.max(downMs, 2 * TICK_MS), () => void this.#start());
+    const startIfAllowed = (): void =>
+      mayStart() ? void this.#start() : void this.#cluster.clock.schedule(RETRY_MS, startIfAllowed);
+    this.#cluster.clock.schedule(Math.max(downMs, 2 * TICK_MS), startIfAllowed);
   }
 
   /** Kills the process. The next one finds an empty disk. */
-  wipe(downMs: number): void {
+  wipe(downMs: number, mayStart?: () => boolean): void {
     const { id, files } = this.node;
     this.#checker.lossyBrokers.add(id);
     this.#trace('loses its disk');
-    this.kill('process', downMs);
+    this.kill('process', downMs, mayStart);
     this.#cluster.wipe(id);
     files.powerOffAfter(-1);
   }

@@ -1,6 +1,6 @@
 /** Injects the faults of a profile, however many others there are. Each fault ends by itself after a random time. */
 import { apis } from '@seatlog/kafka-protocol';
-import { NO_LEADER, ResourceType } from '@seatlog/metadata-quorum';
+import { ResourceType } from '@seatlog/metadata-quorum';
 import type { SeededRandom } from '@seatlog/runtime/testing';
 import type { MemoryCluster } from '../../testing/memory-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
@@ -57,19 +57,6 @@ export class Nemesis {
     this.#actions(victim, durationMs)[fault]();
   }
 
-  /** A reassignment can remove the last known leader. Only an operator can then give the partition another. */
-  electWhereNoReplicaIsEligible(): void {
-    for (const checker of this.#checker.partitions.values()) {
-      const { index, leader, isr, elr, lastKnownElr } = checker.image;
-      if (leader !== NO_LEADER || isr.length + elr.length + lastKnownElr.length > 0) continue;
-      checker.mayHaveLostRecords = true;
-      const topicPartitions = [{ topic: checker.topic, partitions: [index] }];
-      this.#request(
-        this.#cluster.send(1, apis.electLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: TIMEOUT_MS }),
-      );
-    }
-  }
-
   /** Prefers the nodes whose failure changes most: leaders, the controller, and those that start or stop. */
   #chooseVictim(): Machine {
     const leaders = [...this.#checker.partitions.values()].map(({ image }) => image.leader);
@@ -105,6 +92,7 @@ export class Nemesis {
         // With an empty disk, a voter would forget its votes.
         if (!voters.includes(id) && victim.state !== 'down') victim.wipe(durationMs);
       },
+      'crash-all-and-wipe': () => this.#crashAllAndWipe(durationMs),
       stop: () => {
         if (victim.isHealthy) void victim.stop(durationMs);
       },
@@ -143,6 +131,29 @@ export class Nemesis {
     if (machine.state === 'down') return;
     if (type === 'power' && !this.#profile.syncs) this.#checker.lossyBrokers.add(machine.node.id);
     machine.kill(type, downMs);
+  }
+
+  /**
+   * All nodes crash, and return in any order, one or two of them with an empty disk. At most one of these is a voter, and
+   * it waits until the others have a leader, as the manual says.
+   */
+  #crashAllAndWipe(durationMs: number): void {
+    const random = this.#random;
+    const { brokers, voters } = this.#profile;
+    const isVoter = ({ node }: Machine): boolean => voters.includes(node.id);
+    const mayWipeVoter = voters.length > 1 && this.#machines.filter(isVoter).every(({ state }) => state === 'up');
+    const running = random.shuffled(this.#machines.filter(({ state }) => state !== 'down'));
+    const voter = mayWipeVoter ? running.find(isVoter) : undefined;
+    const wiped = running
+      .filter((machine) => brokers.includes(machine.node.id) && (machine === voter || !isVoter(machine)))
+      .slice(0, random.oneIn(4) ? 2 : 1);
+    const type = random.oneIn(2) ? 'power' : 'process';
+    const hasController = (): boolean => this.#cluster.running.some(({ id }) => this.#cluster.quorum(id).term !== null);
+    for (const machine of running) {
+      const downMs = random.below(durationMs);
+      if (wiped.includes(machine)) machine.wipe(downMs, machine === voter ? hasController : undefined);
+      else this.#kill(machine, type, downMs);
+    }
   }
 
   #cut(id: number, others: readonly number[], durationMs: number): void {

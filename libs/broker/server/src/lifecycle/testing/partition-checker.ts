@@ -6,6 +6,7 @@
  * - The high watermark of a leader never falls, and no replica has another record below its high watermark.
  * - A record of an idempotent producer is committed once, and each log knows the last one of each producer.
  * - A restart keeps the committed records, and compaction the last one of each key.
+ * - An election by the logs loses no committed record that any replica still has.
  *
  * After an election that may lose records, the history is void. The logs are then only compared with each other.
  */
@@ -47,6 +48,8 @@ export class PartitionChecker {
   readonly #lastCommits = new Map<number, number>();
   /** The brokers from which the partition has moved away. Each deletes its log when it learns of that. */
   readonly #formerReplicas = new Set<number>();
+  /** By broker: the last committed offset that its log had when its process ended. */
+  readonly #offsetsAtEnd = new Map<number, number>();
   readonly #leaders = new Map<number, number>();
   readonly #progress = new Map<number, Progress & { readonly replica: ReadablePartition }>();
   /** The leader epoch at the last check, and the offset from which the appends in it are unchecked. */
@@ -88,7 +91,35 @@ export class PartitionChecker {
     const { leaderEpoch, replicas } = this.image;
     for (const id of previous.replicas) if (!replicas.includes(id)) this.#formerReplicas.add(id);
     if (this.mayHaveLostRecords || leaderEpoch !== previous.leaderEpoch) return;
-    this.#checkIsr(Math.max(-1, ...this.#lastCommits.values()), this.name);
+    this.#checkIsr(this.#lastCommittedOffset, this.name);
+  }
+
+  onBrokerEnd(broker: number): void {
+    const replica = this.#replica(broker);
+    if (replica === undefined || this.mayHaveLostRecords || this.#brokers.lossyBrokers.has(broker)) return;
+    const last = this.#progress.get(broker);
+    if (last?.replica === replica) this.#offsetsAtEnd.set(broker, last.highWatermark - 1);
+  }
+
+  /** F25: called after an election from outside the ISR and the ELR. The history stays valid if any replica has all of it. */
+  checkRecovery(lastLeader: number): void {
+    if (this.mayHaveLostRecords) return;
+    const { leader, replicas } = this.image;
+    const held = new Map(replicas.map((id) => [id, this.#lastHeldOffset(id)]));
+    const surviving = Math.max(...held.values());
+    const epoch = this.history.get(surviving)?.epoch ?? -1;
+    // Only the log of the last leader can show that records of an old epoch were committed instead of later ones.
+    const isRival = (id: number): boolean => {
+      const log = this.#replica(id)?.log;
+      const lastEpoch = log?.leaderEpochs.findLast(({ startOffset }) => startOffset < log.logEndOffset)?.epoch ?? -1;
+      return held.get(id) !== surviving && lastEpoch > epoch;
+    };
+    const isUndecidable = held.get(lastLeader) !== surviving && replicas.some(isRival);
+    assert(
+      isUndecidable || this.#replica(leader) === undefined || held.get(leader) === surviving,
+      `an election keeps the committed records that any replica has: ${this.name} elects ${leader} from ${JSON.stringify([...held])}`,
+    );
+    this.mayHaveLostRecords = isUndecidable || surviving < this.#lastCommittedOffset;
   }
 
   /** R7: the leader waits for all ISR members that the controller knows, also if it has not heard of them yet. */
@@ -136,6 +167,23 @@ export class PartitionChecker {
     } else if (!replicas.some(isCompacted)) {
       for (const log of logs) assert.deepEqual(log, logs[0], `the replicas are equal: ${this.name}`);
     }
+  }
+
+  get #lastCommittedOffset(): number {
+    return Math.max(-1, ...this.#lastCommits.values());
+  }
+
+  /** The last committed offset that a replica is known to have; -1 if there is none. */
+  #lastHeldOffset(broker: number): number {
+    const replica = this.#replica(broker);
+    if (replica === undefined) {
+      // A last leader that has cut off a damaged batch does not remember that after a second start.
+      const isIntact = !this.#brokers.lossyBrokers.has(broker) && !this.#formerReplicas.has(broker);
+      return isIntact && this.damagedEnd === 0 ? (this.#offsetsAtEnd.get(broker) ?? -1) : -1;
+    }
+    let offset = Math.min(this.#lastCommittedOffset, replica.logEndOffset - 1);
+    while (offset >= 0 && !this.#holds(replica, offset)) offset -= 1;
+    return offset;
   }
 
   /** R28: a follower appends only what its current leader has. */

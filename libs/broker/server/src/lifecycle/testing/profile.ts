@@ -16,6 +16,7 @@ const FAULTS = [
   'power-cut',
   'power-cut-all',
   'wipe',
+  'crash-all-and-wipe',
   'stop',
   'pause',
   'cut',
@@ -92,6 +93,7 @@ export function drawProfile(random: SeededRandom): Profile {
     'disk-error': syncs,
     corrupt: false,
     wipe: !keepsCopies,
+    'crash-all-and-wipe': !keepsCopies,
     reassign: !keepsCopies,
     'delete-records': oldRecords !== 'compacted',
   };

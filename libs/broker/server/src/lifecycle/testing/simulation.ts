@@ -138,7 +138,6 @@ async function converge(
   await until('all nodes run again', () => nemesis.hasEnded);
   nemesis.corruption.replaceOfflineDisk();
   await until('all nodes run again', () => nemesis.hasEnded);
-  nemesis.electWhereNoReplicaIsEligible();
   await until('all writes have ended', () => clients.writesInFlight === 0);
   await until('all replicas are in sync', hasConverged);
   await until('corruption is repaired', () => hasConverged() && nemesis.corruption.verifyRepair());
