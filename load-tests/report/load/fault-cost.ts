@@ -9,6 +9,8 @@ type Span = Pick<SaleEvent, 'fromMs' | 'toMs'>;
 const MARGIN_MS = 1000;
 /** Workers decide in batches, so every sale has shorter pauses between its tickets. */
 const MIN_TICKET_PAUSE_MS = 500;
+/** Without a fault, shorter pauses are only in the timeline. */
+const MIN_NAMED_PAUSE_MS = 3000;
 /** The services that capture payments poll, so shorter pauses are usual. */
 const MIN_CAPTURE_PAUSE_MS = 3000;
 
@@ -70,7 +72,7 @@ export function faultCosts(attempt: Attempt): string[] {
 
 /** Returns a sentence for each long pause that `faultCosts` does not name. */
 export function otherPauses(attempt: Attempt): string[] {
-  const { fault, ticketGaps = [], figures } = attempt;
+  const { fault, steps, ticketGaps = [], figures } = attempt;
   const sentence = ([pause]: readonly Span[], what: string, minMs: number, chargedMs: number): string[] => {
     if (pause === undefined || lengthOf(pause) < Math.max(minMs, chargedMs + MARGIN_MS)) return [];
     const remark = fault && chargedMs === 0 ? ' That does not count as a cost of the fault.' : '';
@@ -80,7 +82,7 @@ export function otherPauses(attempt: Attempt): string[] {
   // Captures also pause while no order is confirmed, which is no pause of their own.
   const minCaptureMs = Math.max(MIN_CAPTURE_PAUSE_MS, 1.5 * (figures['noTicketMs'] ?? 0));
   return [
-    ...sentence(fault ? longestFirst(ticketGaps) : [], 'ticket', 0, ticketCostMs(attempt)),
+    ...sentence(steps ? [] : longestFirst(ticketGaps), 'ticket', fault ? 0 : MIN_NAMED_PAUSE_MS, ticketCostMs(attempt)),
     ...sentence(longestFirst(capturePausesOf(attempt)), 'capture of a payment', minCaptureMs, captureCostMs(attempt)),
   ];
 }

@@ -101,6 +101,17 @@ it.each<[Partial<Attempt>, string[], number]>([
   expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
 });
 
+it('L8 shows each gap between tickets in the timeline, and names the longest without a fault too', () => {
+  const ticketGaps = [
+    { fromMs: 53_000, toMs: 60_000 },
+    { fromMs: 2000, toMs: 8500 },
+    { fromMs: 9000, toMs: 9200 },
+  ];
+  const { timeline, verdict } = loadResultOf(loadTest({ ticketGaps }));
+  expect(timeline).toMatchObject([ticketGaps[1], ticketGaps[0]].map((gap) => ({ ...gap, type: 'no-ticket' })));
+  expect(verdict).toContain('From second 53, there was no ticket for 7 s.');
+});
+
 describe('the headline of a test with a fault from 10 s to 15 s', () => {
   /** The pauses are in seconds, as in `1-2 10-15`. */
   const resultOf = (name: string, tickets: string, captures: string) => {

@@ -1,5 +1,5 @@
 /** The report of a load test, and its tables in their order. Pure. */
-import type { BuyerCounts, Times } from '../../run/run-folder/sale-facts.ts';
+import type { BuyerCounts, SaleEvent, Times } from '../../run/run-folder/sale-facts.ts';
 import { formatMs, formatNumber, formatPercent, formatValue, listOf, optional, plural, saleLabel } from '../labels.ts';
 import { hasRows, type Report, type Section, type Table } from '../report.ts';
 import { rowOf, shownTest, type ValueRow } from './comparison.ts';
@@ -254,12 +254,12 @@ function notablePartitions(partitions: TestResult['partitions'], maxRows: number
   return partitions.filter((one) => notable.flat().includes(one));
 }
 
-/** If there are too many events, the failed requests and then the latest ones are left out. */
+/** If there are too many events, the failed requests, the shortest gaps between tickets, and then the latest ones are left out. */
 function timelineSection({ timeline }: TestResult, maxRows: number): Section {
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
-  const kept = timeline
-    .toSorted((a, b) => Number(a.type === 'failures') - Number(b.type === 'failures'))
-    .slice(0, maxRows);
+  const rank = ({ type, fromMs, toMs }: SaleEvent): number =>
+    type === 'no-ticket' ? 1 / ((toMs ?? Infinity) - fromMs) : Number(type === 'failures');
+  const kept = timeline.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxRows);
   const rows = timeline
     .filter((event) => kept.includes(event))
     .map(({ fromMs, toMs, text, setting }) => [

@@ -16,6 +16,7 @@ import {
   type BuyerCounts,
   type FaultSpan,
   type Members,
+  MIN_TICKET_GAP_MS,
   type SaleEvent,
   type Spike,
   SPIKE_FIGURES,
@@ -197,12 +198,15 @@ function processesOf({ cpuMsPerThousand, peakCores = {} }: Attempt): TestResult[
 }
 
 /** The seconds of a search run through all its steps, while its events are those of one step. */
-function timelineOf({ timeline, fault, series, steps, failures = [] }: Attempt): SaleEvent[] {
+function timelineOf({ timeline, fault, series, steps, failures = [], ticketGaps = [] }: Attempt): SaleEvent[] {
   const ofFault: SaleEvent[] = fault
     ? [{ type: 'fault', fromMs: fault.atMs, toMs: null, text: faultLabel(fault.name) }]
     : [];
   const ofFailures = steps ? [] : [...failureEvents(series), ...lateFailureEvents(series, failures)];
-  return [...(timeline ?? ofFault), ...ofFailures].sort((a, b) => a.fromMs - b.fromMs);
+  const gaps = (steps ? [] : ticketGaps)
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= MIN_TICKET_GAP_MS)
+    .map((gap): SaleEvent => ({ type: 'no-ticket', ...gap, text: 'Buyers waited, and none got a ticket.' }));
+  return [...(timeline ?? ofFault), ...gaps, ...ofFailures].sort((a, b) => a.fromMs - b.fromMs);
 }
 
 /** One event for each series of seconds in which requests failed for the same reason. */

@@ -99,6 +99,7 @@ export interface SaleEvent {
     | 'replication'
     | 'database'
     | 'stall'
+    | 'no-ticket'
     | 'capture'
     | 'failures';
   /** Since the first buyer. */
@@ -109,3 +110,6 @@ export interface SaleEvent {
   /** The config that applies, as in `min.insync.replicas=2`. */
   readonly setting?: string | undefined;
 }
+
+/** Workers decide in batches, so every sale has shorter gaps between its tickets. */
+export const MIN_TICKET_GAP_MS = 1000;

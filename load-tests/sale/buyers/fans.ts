@@ -80,7 +80,7 @@ export class Fans implements Buyers {
   }
 
   async visit({ userId, scheduledAt }: Visitor): Promise<GaveUp | null> {
-    const { clock, job, tally, onSeatsBlocked } = this.#options;
+    const { clock, now, job, tally, onSeatsBlocked } = this.#options;
     // The time since the fan was due counts as waiting for the first screen.
     const lateMs = clock.monotonic() - scheduledAt;
     const failedSteps: FanStep[] = [];
@@ -89,14 +89,17 @@ export class Fans implements Buyers {
     let wasDismissed = false;
     const { date, startsAtFrontPage } = this.#arrive();
     const wish = wishOf(this.#habits, this.#wishes);
-    const fan = new Fan({
+    // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
+    const thinkMs = (wish.thinkMs + this.#habits.thinkMs) / 2;
+    const begin = (): void => tally.ready(userId, now() + Math.max(0, this.#opensAt - performance.now()) + thinkMs);
+    begin();
+    const fan: Fan = new Fan({
       ...this.#options,
       userId,
       site: this.#site,
       patienceMs: 1000 * job.settings.patience,
       saleStartsAt: this.#saleStartsAt,
-      // Nobody fills in a form at once, so fans need from half to one and a half times the mean.
-      wish: { ...wish, thinkMs: (wish.thinkMs + this.#habits.thinkMs) / 2 },
+      wish: { ...wish, thinkMs },
       random: this.#random,
       eventId: date.eventId,
       seatMap: date.seatMap,
@@ -108,9 +111,9 @@ export class Fans implements Buyers {
         return goesOn;
       },
       onTime: (name, ms) => this.#record(date, name, name === 'firstScreen' ? ms + lateMs : ms),
-      onAbandoned: ({ seats, heldUntil, now }) => {
+      onAbandoned: ({ seats, heldUntil, now: heldFrom }) => {
         this.#take(seats.map(({ seatId }) => seatId));
-        onSeatsBlocked(heldUntil - now);
+        onSeatsBlocked(heldUntil - heldFrom);
       },
       onResponse: (step, response, request) => {
         this.#options.refusals.observe(userId, request, response);
@@ -126,6 +129,8 @@ export class Fans implements Buyers {
         })).fans += 1;
       },
       onState: (next) => {
+        // The time in the queue ends with the turn, or with the visit.
+        if (state === 'waiting' && fan.hasQueued) begin();
         this.#counts[state] -= 1;
         this.#counts[(state = next)] += 1;
       },

@@ -51,6 +51,7 @@ export class QueueBuyers implements Buyers {
     // The request of a buyer only determines the number of seats and the first card.
     this.visit = withClients(options, async ({ api }, { userId, index, number }) => {
       const request = options.requests[index] as SeatRequest;
+      options.tally.ready(userId, options.now());
       const buyer = await this.#arrive(api, userId);
       const end = buyer ? await this.#queueAndBuy(buyer, number % HABITS, request) : 'error';
       countVisit(options.tally, buyer?.hasQueued ?? false, end);
@@ -88,6 +89,7 @@ export class QueueBuyers implements Buyers {
     if (habit === JUMPS_QUEUE && (await this.#cheat(buyer))) return 'bought';
 
     place = await waitForTurn(buyer, place);
+    this.#options.tally.ready(buyer.userId, this.#options.now());
     if (place === null) return 'error';
     const [end, hasCheated] =
       place.state === 'waiting'

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { Buyer, type Habits, type ListedRow, SeatMap, Visit, wishOf } from '@seatlog/shop-client';
+import { Buyer, type Habits, type ListedRow, SeatMap, Visit, type VisitEnd, wishOf } from '@seatlog/shop-client';
 import { eventIdsOf } from '../venue.ts';
 import { type Buyers, type BuyersOptions, withClients } from './buyers.ts';
 import { type Mix, parseMix } from './profiles.ts';
@@ -25,15 +25,29 @@ export function countVisit(tally: Tally, hasQueued: boolean, end: string): void 
   tally.count('soldOutBuyers', Number(end === 'sold-out'));
 }
 
+class Shopper extends Visit {
+  onTurn = (): void => undefined;
+
+  protected override async reachSeats(): Promise<VisitEnd | null> {
+    const end = await super.reachSeats();
+    if (this.hasQueued) this.onTurn();
+    return end;
+  }
+}
+
 export function shoppers(options: BuyersOptions): Buyers {
-  const { eventId, seed, journal, tally, isCalledOff } = options;
+  const { eventId, seed, journal, tally, now, isCalledOff } = options;
   const habits = habitsOf(options);
   const random = new SeededRandom(seed);
   const seatMap = new SeatMap(options.api, eventId, new SeededRandom(seed + 1));
   const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
   const buyers = withClients(options, async ({ api }, { userId }) => {
     const buyer = new Buyer(api, journal, { patienceMs: PATIENCE_MS, pause });
-    const visit = new Visit({ ...options, buyer, seatMap, userId, wish: wishOf(habits, random) });
+    const wish = wishOf(habits, random);
+    const visit = new Shopper({ ...options, buyer, seatMap, userId, wish });
+    const begin = (): void => tally.ready(userId, now() + wish.thinkMs);
+    begin();
+    visit.onTurn = begin;
     const end = await visit.run();
     countVisit(tally, visit.hasQueued, end.type);
     return end.type === 'failed' ? end.reason : null;

@@ -7,6 +7,8 @@ import { explain, type Failed, NOT_SENT, PAYMENT_UNDECIDED, reasonOf } from '../
 
 /** Maximum number of distinct codes, in case a broken server returns arbitrary ones. */
 const MAX_CODES = 40;
+/** Every buyer who shops waits a moment before the order. */
+const MIN_WAIT_MS = 100;
 const OWN_REASONS: ReadonlySet<string> = new Set([GAVE_UP.seats, GAVE_UP.cards]);
 
 type Ending = ApiResponse | NoResponse | Failed;
@@ -57,6 +59,8 @@ export class Tally {
   readonly #failedBuyers: FailedBuyer[] = [];
   /** The buyers who have an accepted order, and have not ended. */
   readonly #withOrder = new Set<string>();
+  readonly #readyAt = new Map<string, number>();
+  readonly #waitingSince = new Map<string, number>();
   readonly #ofSecond = { offered: 0, latency: LatencyHistogram.empty(), failures: new Map<string, number>() };
 
   due(delayMs: number): void {
@@ -91,7 +95,13 @@ export class Tally {
     }
   }
 
+  /** Call it with the time at which a buyer who shops would order, if the shop responded to everything at once. */
+  ready(userId: string, at: number): void {
+    this.#readyAt.set(userId, at);
+  }
+
   ordered(order: OrderTimes): void {
+    this.#noteWait(order.userId, order.orderedAt);
     this.#orders.push(order);
     this.#withOrder.add(order.userId);
   }
@@ -99,6 +109,8 @@ export class Tally {
   /** Call it once for each buyer who has started. A failure has a reason of `GAVE_UP`, or else that of the last request. */
   ended(buyer: Omit<FailedBuyer, 'reason'>, gaveUp: GaveUp | null, tookMs: number): void {
     const hasOrder = this.#withOrder.delete(buyer.userId);
+    if (gaveUp !== null) this.#noteWait(buyer.userId, buyer.at);
+    this.#readyAt.delete(buyer.userId);
     if (gaveUp !== null && (!OWN_REASONS.has(gaveUp.why) || gaveUp.lastFailure !== undefined))
       this.#failedBuyers.push({ ...buyer, reason: this.#reasonOfBuyer(gaveUp) });
     else if (!hasOrder) this.toRefusal.record(tookMs);
@@ -128,10 +140,16 @@ export class Tally {
       figures: Object.fromEntries(this.#figures),
       orders: this.#orders,
       failedBuyers: this.#failedBuyers,
+      waitingSince: Object.fromEntries(this.#waitingSince),
       turnedAway: this.toRefusal.figures().count,
       fromSchedule: this.#fromSchedule.summary(),
       generatorDelayP99Ms: this.#generatorDelay.percentile(99),
     };
+  }
+
+  #noteWait(userId: string, until: number): void {
+    const readyAt = this.#readyAt.get(userId) ?? Infinity;
+    if (until - readyAt >= MIN_WAIT_MS) this.#waitingSince.set(userId, readyAt);
   }
 
   #reasonOfBuyer({ why, lastFailure }: GaveUp): string {

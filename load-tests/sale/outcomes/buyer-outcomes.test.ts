@@ -98,3 +98,23 @@ it('says when nobody got a ticket, the longest time first', () => {
   const { ticketGaps, figures } = measure((index) => (index >= 20 && index < 50 ? 'failed' : 50));
   expect([ticketGaps[0], ticketGaps.length, figures['noTicketMs']]).toEqual([{ fromMs: 2000, toMs: 5050 }, 10, 3050]);
 });
+
+it('L8 finds each gap between tickets, also while the buyers wait for the shop before they can order', () => {
+  // Each of twelve buyers could have ordered three seconds earlier. The last one gives up instead.
+  const buyers = Array.from({ length: 12 }, (_, index) => ({ userId: String(index), at: 10_000 * index + 3000 }));
+  const orders = buyers
+    .slice(0, -1)
+    .map(({ userId, at }) => ({ userId, orderId: userId, orderedAt: at, acceptedAt: at }));
+  const visits = {
+    counts: { offered: 12 },
+    orders,
+    failedBuyers: buyers.slice(-1).map((buyer) => ({ ...buyer, reason: 'TIMEOUT' })),
+    waitingSince: Object.fromEntries(buyers.map(({ userId, at }) => [userId, at - 3000])),
+    turnedAway: 0,
+    explanations: {},
+    fromSchedule: LatencyHistogram.of([10]).summary(),
+  };
+  const decisions = new Map(orders.map(({ orderId, orderedAt }) => [orderId, { at: orderedAt, isRejected: false }]));
+  const ending = { beganAt: 0, sellingMs: 110_000, observedUntil: 120_000, decisions };
+  expect(measureOutcomes(visits, ending).ticketGaps).toEqual(buyers.map(({ at }) => ({ fromMs: at - 3000, toMs: at })));
+});

@@ -1,12 +1,13 @@
 /** Gives each buyer exactly one outcome, and measures the times of all buyers. It needs nothing but orders and decisions. Pure. */
 import { LatencyHistogram } from '../../run/generator/latency-histogram.ts';
 import type { Failure, Latency, Measurement } from '../../run/run-folder/attempt.ts';
-import type { BuyerCounts, TicketPoint } from '../../run/run-folder/sale-facts.ts';
+import { type BuyerCounts, MIN_TICKET_GAP_MS, type TicketPoint } from '../../run/run-folder/sale-facts.ts';
 import { NEVER_MS } from '../../run/statistics/numbers.ts';
 import { type Decisions, measureConfirmations, type OrderTimes, type Period, secondOf } from './confirmations.ts';
 import { GENERATOR_LIMIT, listFailures, NOT_SENT, REJECTED } from './failures.ts';
 
-const MAX_GAPS = 10;
+/** A test keeps its longest gaps between tickets, and more of them if they are long enough for the timeline. */
+const KEPT_GAPS = { min: 10, max: 1000 };
 
 export interface FailedBuyer {
   readonly userId: string;
@@ -20,6 +21,8 @@ export interface Visits {
   readonly counts: { readonly offered: number };
   readonly orders: readonly OrderTimes[];
   readonly failedBuyers: readonly FailedBuyer[];
+  /** By the id of a buyer who shops, and whom the shop has kept waiting before the order. */
+  readonly waitingSince?: Readonly<Record<string, number>> | undefined;
   /** The buyers who ended without an order and without a failure. */
   readonly turnedAway: number;
   /** By the reason of a failure. */
@@ -41,8 +44,8 @@ export interface Outcomes extends Pick<Measurement, 'latencyMs' | 'figures'> {
   readonly confirmations: NonNullable<Measurement['confirmations']>;
 }
 
-/** A buyer who wanted a ticket from `at` on. */
-type Buyer = { readonly at: number } & (
+/** A buyer who ordered at `at`, or gave up before that. */
+type Buyer = { readonly userId: string; readonly at: number } & (
   | { readonly outcome: 'ticket'; readonly ticketAt: number }
   | { readonly outcome: 'failed'; readonly reason: string }
   | { readonly outcome: 'lost' | 'unfinished' }
@@ -76,7 +79,7 @@ export function measureOutcomes(visits: Visits, ending: Ending): Outcomes {
   const kept = visits.orders.filter(({ orderId }) => !ending.lostOrderIds?.has(orderId));
   const { figures, timeline } = measureConfirmations(kept, ending.decisions, ending);
   const { p50: confirmP50Ms, p95: confirmP95Ms, p99: confirmP99Ms, max: confirmMaxMs } = toConfirmation;
-  const ticketGaps = ticketGapsOf(all, ending);
+  const ticketGaps = ticketGapsOf(all, visits, ending);
   const noTicketMs = (ticketGaps[0]?.toMs ?? 0) - (ticketGaps[0]?.fromMs ?? 0);
   const bySecond = Map.groupBy(all, ({ at }) => secondOf(at, ending.beganAt));
   const length = bySecond.keys().reduce((last, second) => Math.max(last, second), timeline.length);
@@ -99,20 +102,20 @@ function buyersOf({ orders, failedBuyers }: Visits, { decisions, lostOrderIds }:
   const byBuyer = Map.groupBy(orders, ({ userId }) => userId);
   const withOrders = [...byBuyer].map(([userId, own]): Buyer => {
     const at = Math.min(...own.map(({ orderedAt }) => orderedAt));
-    if (own.some(({ orderId }) => lostOrderIds?.has(orderId))) return { at, outcome: 'lost' };
+    if (own.some(({ orderId }) => lostOrderIds?.has(orderId))) return { userId, at, outcome: 'lost' };
     // A buyer cannot see a ticket before the response, which a crash can delay long after the confirmation.
     const tickets = own.flatMap(({ orderId, acceptedAt }) => {
       const decision = decisions.get(orderId);
       return decision?.isRejected === false ? Math.max(acceptedAt, decision.at) : [];
     });
     const reason = failures.get(userId)?.reason;
-    if (reason !== undefined) return { at, outcome: 'failed', reason };
-    if (tickets.length > 0) return { at, outcome: 'ticket', ticketAt: Math.min(...tickets) };
+    if (reason !== undefined) return { userId, at, outcome: 'failed', reason };
+    if (tickets.length > 0) return { userId, at, outcome: 'ticket', ticketAt: Math.min(...tickets) };
     const isDecided = own.every(({ orderId }) => decisions.has(orderId));
-    return isDecided ? { at, outcome: 'failed', reason: REJECTED } : { at, outcome: 'unfinished' };
+    return isDecided ? { userId, at, outcome: 'failed', reason: REJECTED } : { userId, at, outcome: 'unfinished' };
   });
   const others = failedBuyers.filter(({ userId }) => !byBuyer.has(userId));
-  return [...withOrders, ...others.map(({ at, reason }): Buyer => ({ at, outcome: 'failed', reason }))];
+  return [...withOrders, ...others.map((buyer): Buyer => ({ ...buyer, outcome: 'failed' }))];
 }
 
 const ticketTimesOf = (buyers: readonly Buyer[]): number[] =>
@@ -135,12 +138,21 @@ function failuresOf(buyers: readonly Buyer[], { explanations }: Visits): Failure
   return listFailures(Object.fromEntries(counts), explanations);
 }
 
-/** The longest times from a buyer's order, or from a ticket while others still waited, to the next ticket of anybody. */
-function ticketGapsOf(buyers: readonly Buyer[], { beganAt, sellingMs, observedUntil }: Period) {
+/** The longest times from the start of a buyer's wait, or from a ticket while others still waited, to the next ticket of anybody. */
+function ticketGapsOf(buyers: readonly Buyer[], { waitingSince = {} }: Visits, period: Period) {
+  const { beganAt, sellingMs, observedUntil } = period;
   const changes = buyers
     .flatMap((buyer) => [
-      { at: buyer.at, waiting: Number(buyer.outcome === 'ticket' || buyer.outcome === 'unfinished') },
-      ...(buyer.outcome === 'ticket' ? [{ at: buyer.ticketAt, waiting: -1 }] : []),
+      { at: Math.min(buyer.at, waitingSince[buyer.userId] ?? Infinity), waiting: 1, isTicket: false },
+      ...(buyer.outcome === 'unfinished'
+        ? []
+        : [
+            {
+              at: buyer.outcome === 'ticket' ? buyer.ticketAt : buyer.at,
+              waiting: -1,
+              isTicket: buyer.outcome === 'ticket',
+            },
+          ]),
     ])
     .sort((a, b) => a.at - b.at || b.waiting - a.waiting);
   const gaps: { fromMs: number; toMs: number }[] = [];
@@ -151,13 +163,15 @@ function ticketGapsOf(buyers: readonly Buyer[], { beganAt, sellingMs, observedUn
   for (const change of changes) {
     since ??= change.at;
     waiting += change.waiting;
-    if (change.waiting >= 0) continue;
+    if (!change.isTicket) continue;
     addGap(since, change.at);
     since = waiting > 0 ? change.at : null;
   }
   if (since !== null)
     addGap(since, Math.max(changes.at(-1)?.at ?? 0, waiting > 0 ? observedUntil : beganAt + sellingMs));
-  return gaps.sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs)).slice(0, MAX_GAPS);
+  return gaps
+    .sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs))
+    .filter(({ fromMs, toMs }, index) => index < (toMs - fromMs < MIN_TICKET_GAP_MS ? KEPT_GAPS.min : KEPT_GAPS.max));
 }
 
 function ticketPointOf(buyers: readonly Buyer[]): TicketPoint {

@@ -56,6 +56,7 @@ export function addLoads(first: LoadResult, second: LoadResult): LoadResult {
     firstSecond: first.firstSecond,
     orders: [...first.orders, ...second.orders],
     failedBuyers: [...first.failedBuyers, ...second.failedBuyers],
+    waitingSince: { ...first.waitingSince, ...second.waitingSince },
     turnedAway: first.turnedAway + second.turnedAway,
     seconds: first.seconds + second.seconds,
     sellingMs: first.sellingMs + second.sellingMs,
