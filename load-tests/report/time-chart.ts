@@ -33,6 +33,8 @@ export interface TimeChart {
   readonly lines: readonly Line[];
   readonly faults: TestResult['faults'];
   readonly limits?: readonly { readonly label: string; readonly values: readonly number[] }[];
+  /** A moment that is no fault. */
+  readonly milestone?: { readonly label: string; readonly atMs: number } | undefined;
   /** Counts that have no place on the axis, by their labels. Each gets a row of crosses above the frame. */
   readonly marked?: Readonly<Record<string, Reader>>;
 }
@@ -84,17 +86,20 @@ export function timeChart(chart: TimeChart): Markup {
 }
 
 function pictureOf(chart: TimeChart, series: readonly Series[], end: number, size: number): Markup {
-  const { title, scope, note, isTime, limits = [] } = chart;
+  const { title, scope, note, isTime, limits = [], milestone } = chart;
   const middleOf = (moment: number): number => (moment + 0.5) * size;
   const crosses = series.flatMap(({ marked }, index) =>
     marked.flatMap(({ label, counts }) => (sum(counts) > 0 ? { label, counts, index } : [])),
   );
   const faults = chart.faults.filter(({ fromMs }) => fromMs <= 1000 * end);
   const labels = [...Map.groupBy(faults, ({ label }) => label).values()];
-  const rows = labels.length + crosses.length;
+  const rows = labels.length + crosses.length + (milestone ? 1 : 0);
   const above = (row: number): number => FRAME.row * (row - rows) - (rows > 0 ? 7 : 0);
   const marks = [
-    ...labels.flatMap((same, row) => faultMarks(same, end, above(row))),
+    ...labels.flatMap((same, row) => periodMarks(same, end, above(row), BAD)),
+    ...(milestone
+      ? periodMarks([{ ...milestone, fromMs: milestone.atMs, toMs: null }], end, above(rows - 1), 'var(--ink)')
+      : []),
     ...crosses.flatMap(({ label, index, counts }, row) => {
       const dy = above(labels.length + row);
       const seconds = counts.flatMap((count, moment) => (count > 0 ? middleOf(moment) : []));
@@ -141,10 +146,10 @@ function pictureOf(chart: TimeChart, series: readonly Series[], end: number, siz
   );
 }
 
-/** The faults with one label, which is drawn `dy` above the frame. The tests of a list each have such a fault. */
-function faultMarks(faults: TestResult['faults'], end: number, dy: number): Plot.Markish[] {
+/** The periods with one label, which is drawn `dy` above the frame. The tests of a list each have such a fault. */
+function periodMarks(faults: TestResult['faults'], end: number, dy: number, ink: string): Plot.Markish[] {
   const periods = faults.map(({ fromMs, toMs }) => ({
-    from: fromMs / 1000,
+    from: Math.min(end, fromMs / 1000),
     to: Math.min(end, (toMs ?? fromMs) / 1000),
   }));
   const { label = '' } = faults[0] ?? {};
@@ -155,8 +160,8 @@ function faultMarks(faults: TestResult['faults'], end: number, dy: number): Plot
   const half = (LETTER_WIDTH * text.length) / 2;
   const dx = Math.min(Math.max(position, half), WIDTH - half) - position;
   return [
-    Plot.rectX(periods, { x1: 'from', x2: 'to', fill: BAD, fillOpacity: 0.1 / periods.length }),
-    Plot.ruleX(periods, { x: 'from', stroke: BAD, insetTop: dy + FRAME.row - 2 }),
-    Plot.textX([x], { text: () => text, frameAnchor: 'top', dx, dy, fill: BAD, ...HALO }),
+    Plot.rectX(periods, { x1: 'from', x2: 'to', fill: ink, fillOpacity: 0.1 / periods.length }),
+    Plot.ruleX(periods, { x: 'from', stroke: ink, insetTop: dy + FRAME.row - 2 }),
+    Plot.textX([x], { text: () => text, frameAnchor: 'top', dx, dy, fill: ink, ...HALO }),
   ];
 }

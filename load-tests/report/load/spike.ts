@@ -72,7 +72,7 @@ export function requestSection({ buyersByRequests }: Spike): Section {
   };
 }
 
-export function spikeChart({ seconds, faults }: TestResult, scope: readonly string[]): Content {
+export function spikeChart({ seconds, faults, figures: { soldOutMs } }: TestResult, scope: readonly string[]): Content {
   if (seconds.length === 0) return null;
   return timeChart({
     title: 'The spike',
@@ -81,5 +81,7 @@ export function spikeChart({ seconds, faults }: TestResult, scope: readonly stri
     isTime: false,
     lines: Object.entries(SERIES).map(([name, read]) => ({ name, seconds, read })),
     faults,
+    milestone:
+      soldOutMs === undefined ? undefined : { label: `Sold out after ${duration(soldOutMs)}`, atMs: soldOutMs },
   });
 }

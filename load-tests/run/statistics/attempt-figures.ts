@@ -15,9 +15,15 @@ export function hasLatency({ status, saturated, rate }: Attempt): boolean {
   return status !== 'saturated' && saturated !== true && rate !== 'max';
 }
 
-/** A slow shop sells for longer than its buyers arrive, and that time counts too. */
-export function ackedPerSecond({ counts, seconds, figures }: Pick<Attempt, 'counts' | 'seconds' | 'figures'>): number {
-  return (1000 * counts.acked) / (figures['sellingMs'] ?? 1000 * seconds);
+/** A slow shop sells for longer than its buyers arrive, and that time counts too. A sold-out hall has stopped selling. */
+export function sellingMsOf({
+  figures: { sellingMs, lastOrderMs = Infinity },
+}: Pick<Attempt, 'figures'>): number | undefined {
+  return sellingMs && Math.min(sellingMs, lastOrderMs);
+}
+
+export function ackedPerSecond(attempt: Pick<Attempt, 'counts' | 'seconds' | 'figures'>): number {
+  return (1000 * attempt.counts.acked) / (sellingMsOf(attempt) ?? 1000 * attempt.seconds);
 }
 
 const readers: Readonly<Record<string, (attempt: Attempt) => number | null | undefined>> = {

@@ -3,7 +3,7 @@ import type { OrderStage } from '@seatlog/contracts';
 import type { LoadPlan, Threshold } from '../plan/load-plan.ts';
 import type { Attempt, Run, ThresholdResult } from '../run-folder/attempt.ts';
 import type { VerdictName } from '../verdict.ts';
-import { ackedPerSecond, figureOf } from './attempt-figures.ts';
+import { ackedPerSecond, figureOf, sellingMsOf } from './attempt-figures.ts';
 import { cpuMsPerBuyingFan, cpuMsPerWaitingFan } from './fan-cpu.ts';
 import { NEVER_MS } from './numbers.ts';
 import { sum } from './sum.ts';
@@ -101,6 +101,7 @@ function ofAllFans({ buyers, figures }: Attempt, percent: number): number | unde
 const testReaders = {
   limitPerSecond: (attempt) => attempt.steps && (limitOf(attempt).held?.offeredPerSecond ?? 0),
   buyers: ({ counts }) => counts.offered,
+  sellingMs: sellingMsOf,
   payToTicketP50Ms: (attempt) => ofAllFans(attempt, 50),
   payToTicketP99Ms: (attempt) => ofAllFans(attempt, 99),
   takenSeats: ({ counts, figures }) =>

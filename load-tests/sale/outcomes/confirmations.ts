@@ -38,6 +38,8 @@ export interface Period {
   readonly sellingMs: number;
   /** An order without a decision has waited until this time. */
   readonly observedUntil: number;
+  /** The rates then end with the last seat, because buyers who come later can buy nothing. */
+  readonly isSoldOut?: boolean;
 }
 
 interface Confirmations {
@@ -67,14 +69,20 @@ export function measureConfirmations(
   decisions: Decisions,
   period: Period,
 ): Confirmations {
-  const { beganAt, sellingMs } = period;
+  const { beganAt, sellingMs, isSoldOut } = period;
   const waits = waitsOf(orders, decisions, period);
   const confirmed = waits.filter(({ isConfirmed }) => isConfirmed);
   const inTime = confirmed.filter(({ from, to }) => to <= beganAt + sellingMs || to - from <= PROMPT_MS);
+  const untilLast = (times: readonly number[]): number => times.reduce((max, at) => Math.max(max, at - beganAt), 1);
+  const ofSoldOut = isSoldOut && {
+    lastOrderMs: untilLast(waits.map(({ from }) => from)),
+    confirmedPerSecond: (1000 * confirmed.length) / untilLast(confirmed.map(({ to }) => to)),
+  };
   const peak = peakOf(waits);
   return {
     figures: {
       confirmedPerSecond: (1000 * inTime.length) / sellingMs,
+      ...(waits.length > 0 && ofSoldOut),
       confirmed: confirmed.length,
       maxBacklog: peak.backlog,
       ...drainOf(waits, peak.at),

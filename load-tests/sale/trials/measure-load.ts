@@ -10,7 +10,9 @@ export type LoadMeasurement = Omit<Measurement, 'verdict' | 'violations'> & Outc
 
 export function measureLoad(load: LoadResult, ending: Omit<Ending, 'beganAt' | 'sellingMs'>): LoadMeasurement {
   const { seconds, beganAt, sellingMs, connectionLimit, generatorDelayP99Ms } = load;
-  const outcomes = measureOutcomes(load, { ...ending, beganAt, sellingMs });
+  // The time of a single order is a latency, and no rate.
+  const isSoldOut = Boolean(load.figures['soldOutBuyers']) && load.counts.acked > 1;
+  const outcomes = measureOutcomes(load, { ...ending, beganAt, sellingMs, isSoldOut });
   // If a buyer got no response, only an audit of the stores knows this figure.
   const late = load.counts.undecided === 0 && { acceptedAfterLeaving: 0 };
   const { spike, figures } = load.spike ? measureSpike(load.spike, load.orders, ending.decisions, beganAt) : {};
