@@ -32,11 +32,12 @@ export function secondText({
   p99Ms,
   isr,
   failures,
+  retries,
   fans,
   admission,
 }: Extract<LabEvent, { type: 'second' }>): string {
   const reasons = Object.entries(failures ?? {}).map(([reason, count]) => `${formatNumber(count)} ${reason}`);
-  const failed = reasons.length > 0 && `failed: ${reasons.join(', ')}`;
+  const failed = reasons.length > 0 && `request errors: ${reasons.join(', ')}`;
   if (fans !== undefined)
     return joined([
       `  ${second} s`,
@@ -48,6 +49,7 @@ export function secondText({
   return joined([
     `  ${second} s  offered ${formatNumber(offered)}/s  ${failures ? 'accepted' : 'acked'} ${formatNumber(acked)}/s`,
     failures !== undefined && `confirmed ${formatNumber(delivered)}/s`,
+    retries !== undefined && `retries ${formatNumber(retries)}/s`,
     backlog !== undefined && `backlog ${formatNumber(backlog)}`,
     lag !== null && `lag ${formatNumber(lag)}`,
     p99Ms !== null && `p99 ${formatNumber(p99Ms)} ms`,
