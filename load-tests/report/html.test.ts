@@ -55,6 +55,16 @@ it.each([
   expect(first?.svg).not.toContain('NaN');
 });
 
+it('L8 leaves the capture out of the time to the ticket', () => {
+  const stages = [
+    { id: 'lock', name: 'seat lock', typicalMs: 200, slowMs: 300 },
+    { id: 'capture', name: 'capture, after the ticket', typicalMs: 7000, slowMs: 9000 },
+  ] as const;
+  const text = textOf(htmlLoadReport(loadResultOf(listOf([1], () => ({ ...saleOf(1), stages })))).markup);
+  for (const part of ['typical order: 200 ms to the ticket', 'captured 7 s after the ticket', '200 ms of 200 ms'])
+    expect(text).toContain(part);
+});
+
 it('tells apart the rows of failed buyers of two values', () => {
   const { charts: [first] = [] } = htmlLoadReport(loadResultOf(listOf([1, 2], () => saleOf(1))));
   expect(first?.svg.match(/(?<=>). failed/g)).toEqual(['● failed', '■ failed']);

@@ -192,7 +192,8 @@ export function chartsOfTest(test: TestResult, scope: Scope): Content {
 
 export function stageCharts({ stages }: TestResult, scope: Scope): Content {
   if (stages.length === 0) return null;
-  const charts = waterfalls(stages).map(({ title, total, bars }) => {
+  const charts = waterfalls(stages).map(({ title, total, bars, capture }) => {
+    const note = capture ? `The payment was captured ${capture} after the ticket.` : '';
     const marks = [
       Plot.barX(bars, {
         y: 'name',
@@ -208,16 +209,16 @@ export function stageCharts({ stages }: TestResult, scope: Scope): Content {
         height: BAR_HEIGHT * bars.length,
         marginTop: 0,
         marginBottom: 0,
-        marginLeft: LETTER_WIDTH * Math.max(...stages.map(({ name }) => name.length)) + 8,
+        marginLeft: LETTER_WIDTH * Math.max(...bars.map(({ name = '' }) => name.length)) + 8,
         marginRight: 56,
         x: { domain: [0, 1], axis: null },
         y: { type: 'band', domain: bars.map(({ name }) => name), label: null, tickFormat: String, ticks: bars.length },
         marks,
       },
       [],
-      `Each bar begins where the one above it ends. In total: ${total}.`,
+      `Each bar begins where the one above it ends. In total: ${total} to the ticket. ${note}`,
     );
-    return figure(html`<b>${title}: ${total}</b>`, chart);
+    return figure(html`<b>${title}: ${total} to the ticket</b>`, chart, note);
   });
   return panels(charts);
 }

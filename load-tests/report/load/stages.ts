@@ -8,8 +8,13 @@ const COLUMNS = { typicalMs: 'typical order', slowMs: 'slowest 5 %' } as const;
 const TEXT_WIDTH = 16;
 const MIN_COMPARED_SHARE = 0.05;
 
+/** No buyer waits for the capture, so it is outside the bars and their total. */
+const untilTicket = (stages: readonly OrderStage[]): OrderStage[] => stages.filter(({ id }) => id !== 'capture');
+
 /** `from` and `width` are shares of the total. */
-export function waterfalls(stages: readonly OrderStage[]) {
+export function waterfalls(all: readonly OrderStage[]) {
+  const stages = untilTicket(all);
+  const capture = all.find(({ id }) => id === 'capture');
   return (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((column) => {
     const times = stages.map((stage) => stage[column]);
     const total = sum(times) || 1;
@@ -19,13 +24,13 @@ export function waterfalls(stages: readonly OrderStage[]) {
       from: sum(times.slice(0, index)) / total,
       width: ms / total,
     }));
-    return { title: COLUMNS[column], total: formatMs(sum(times)), bars };
+    return { title: COLUMNS[column], total: formatMs(sum(times)), bars, capture: capture && formatMs(capture[column]) };
   });
 }
 
 export function stageTable(stages: readonly OrderStage[]): Table {
   const columns = waterfalls(stages);
-  const rows = stages.map(({ name }, index) => [
+  const rows = untilTicket(stages).map(({ name }, index) => [
     name,
     ...columns.map(({ bars }) => {
       const { time = '', from = 0, width = 0 } = bars[index] ?? {};
@@ -35,13 +40,16 @@ export function stageTable(stages: readonly OrderStage[]): Table {
     }),
   ]);
   const header = ['phase', ...columns.map(({ title }) => title)];
-  return stages.length === 0 ? [] : [header, ...rows, ['in total', ...columns.map(({ total }) => total.padStart(7))]];
+  const totals = ['in total, to the ticket', ...columns.map(({ total }) => total.padStart(7))];
+  const captures = columns.flatMap(({ capture }) => capture?.padStart(7) ?? []);
+  const afterTicket = captures.length > 0 ? [['capture, after the ticket', ...captures]] : [];
+  return stages.length === 0 ? [] : [header, ...rows, totals, ...afterTicket];
 }
 
 /** One row for each value of a list, with the phases of a typical order that are large with any of them. */
 export function stagesOfValues(rows: readonly { label: string; stages: readonly OrderStage[] }[]): Table {
   const large = rows.flatMap(({ stages: all }) => {
-    const stages = all.filter(({ id }) => id !== 'capture');
+    const stages = untilTicket(all);
     const total = sum(stages.map(({ typicalMs }) => typicalMs));
     return stages.filter(({ typicalMs }) => typicalMs > MIN_COMPARED_SHARE * total).map(({ name }) => name);
   });
@@ -57,12 +65,12 @@ export function stagesOfValues(rows: readonly { label: string; stages: readonly 
 
 /** Returns a sentence for the typical order, and one for the slowest ones. It is about the way to the ticket. */
 export function largestStages(all: readonly OrderStage[]): string[] {
-  const stages = all.filter(({ id }) => id !== 'capture');
+  const stages = untilTicket(all);
   const orders = { typicalMs: 'a typical order', slowMs: 'the slowest 5 %' } as const;
   return (['typicalMs', 'slowMs'] as const).flatMap((column) => {
     const [largest] = stages.toSorted((a, b) => b[column] - a[column]);
     if (largest === undefined) return [];
     const total = sum(stages.map((stage) => stage[column]));
-    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} until the confirmation.`;
+    return `The largest phase of ${orders[column]} is "${largest.name}", with ${formatMs(largest[column])} of ${formatMs(total)} to the ticket.`;
   });
 }
