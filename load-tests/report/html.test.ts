@@ -55,6 +55,15 @@ it.each([
   expect(first?.svg).not.toContain('NaN');
 });
 
+it('L8 draws the p99 against no limit of another percentile, and explains the band of a fault', () => {
+  const run = listOf([1]);
+  const load = { thresholds: ['noTicketMs<10s', 'confirmP50Ms<15s'].map(parseThreshold), settleMs: 0 };
+  const { charts = [] } = htmlLoadReport(loadResultOf({ ...run, plan: { ...run.plan, load } }));
+  const text = textOf(charts.find(({ title }) => title === 'Time to the ticket')?.svg);
+  expect(text).toMatch(/red ?band/);
+  expect(text).not.toContain('limit for');
+});
+
 it('L8 leaves the capture out of the time to the ticket', () => {
   const stages = [
     { id: 'lock', name: 'seat lock', typicalMs: 200, slowMs: 300 },

@@ -61,7 +61,11 @@ function seriesOf({ lines: all, marked = {} }: TimeChart, moments: number, size:
   });
 }
 
-export function timeChart(chart: TimeChart): Markup {
+const BANDS = 'A red line marks the start of a fault, and the red band shows how long the fault lasted.';
+
+export function timeChart(own: TimeChart): Markup {
+  const hasBands = own.faults.some(({ fromMs, toMs }) => (toMs ?? fromMs) > fromMs);
+  const chart = hasBands ? { ...own, note: `${own.note} ${BANDS}`.trim() } : own;
   const length = Math.max(...chart.lines.map(({ seconds }) => seconds.length));
   const size = Math.ceil(length / MAX_MOMENTS);
   const moments = Math.ceil(length / size);

@@ -19,9 +19,8 @@ import { type Line, type Reader, timeChart } from '../time-chart.ts';
 /** Names the question and the test of a chart, because their files share a folder. */
 export type Scope = readonly string[];
 
-const TICKET_LIMIT = /^confirm(P\d+|Max)Ms$/;
 /** What the chart of the tickets shows of a single test: by its line, its gaps or its crosses. */
-const IN_TICKET_CHART = /^(confirm(P\d+|Max)Ms|noTicketMs|stallMs|failedBuyer(s|Share)|lost)$/;
+const IN_TICKET_CHART = /^(confirmP99Ms|noTicketMs|stallMs|failedBuyer(s|Share)|lost)$/;
 const BAR_HEIGHT = 18;
 const LETTER_WIDTH = 6.8;
 
@@ -114,12 +113,10 @@ function ticketChart(shown: readonly Shown[], scope: Scope, isList: boolean): Co
       read: timeToTicket,
     }),
   );
-  const thresholds = shown.flatMap(({ test }) => test.thresholds.filter(({ name }) => TICKET_LIMIT.test(name)));
-  const limits = [...Map.groupBy(thresholds, ({ name }) => name)].map(([name, same]) => {
-    const values = [...new Set(same.map(({ limit }) => limit))];
-    const range = [...new Set([Math.min(...values), Math.max(...values)].map(formatMs))].join(' to ');
-    return { label: `limit for ${name.replace(TICKET_LIMIT, '$1').toLowerCase()}: ${range}`, values };
-  });
+  const thresholds = shown.flatMap(({ test }) => test.thresholds.filter(({ name }) => name === 'confirmP99Ms'));
+  const values = [...new Set(thresholds.map(({ limit }) => limit))].sort((a, b) => a - b);
+  const range = [...new Set([...values.slice(0, 1), ...values.slice(-1)].map(formatMs))].join(' to ');
+  const limits = values.length === 0 ? [] : [{ label: `limit for p99: ${range}`, values }];
   const seconds = lines.flatMap((line) => line.seconds);
   const note = [
     seconds.some(({ ticketP99Ms }) => ticketP99Ms !== undefined)

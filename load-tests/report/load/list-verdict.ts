@@ -26,6 +26,7 @@ import {
   foundText,
   requirementText,
   thresholdText,
+  toleranceSentences,
   uncheckedIn,
   wasJudged,
   were,
@@ -54,7 +55,7 @@ export function listVerdict(run: Run, comparison: Comparison, tests: readonly Te
     return missed.length > 0 ? `${beginningOf(row, test)} ${missed.join('; ')}. ${buyerSentence(test)}` : [];
   });
   return [
-    [answerOf(run, comparison), ...figures, ...costs].join(' '),
+    [answerOf(run, comparison), ...figures, ...costs, ...toleranceSentences(tests)].join(' '),
     ...ofValues,
     ...new Set(run.attempts.filter((one) => one.fault?.lostQuorum).flatMap(faultRemarks)),
     ...ratioSentences(comparison),

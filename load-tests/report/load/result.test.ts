@@ -101,6 +101,14 @@ it.each<[Partial<Attempt>, string[], number]>([
   expect(loadResultOf(withLimits(loadTest(attempt), ...limits)).exitCode).toBe(exitCode);
 });
 
+it('L8 names the relaxed limits beside a pass with failed buyers', () => {
+  const attempt = { ...sale({ failed: 400 }), figures: { confirmP50Ms: 9, confirmP99Ms: NEVER_MS } };
+  const [headline] = loadResultOf(withLimits(loadTest(attempt), 'failedBuyerShare<50%', 'confirmP50Ms<15s')).verdict;
+  expect(headline).toMatch(
+    /^All limits were met.* 400 failed.* require failed buyers below 50 % and p50 .* below 15 s\.$/,
+  );
+});
+
 it('L8 shows each gap between tickets in the timeline, and names the longest without a fault too', () => {
   const ticketGaps = [
     { fromMs: 53_000, toMs: 60_000 },

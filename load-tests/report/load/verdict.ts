@@ -4,6 +4,7 @@
  */
 import type { Attempt, ThresholdResult } from '../../run/run-folder/attempt.ts';
 import { hasFigures, limitOf } from '../../run/statistics/load-figures.ts';
+import { NEVER_MS } from '../../run/statistics/numbers.ts';
 import { faultLabel, formatNumber, formatValue, listOf, plural, saleLabel } from '../labels.ts';
 import { faultCosts, otherPauses } from './fault-cost.ts';
 import { foundPaceSentences, rehearsalSentences } from './rehearsal.ts';
@@ -13,6 +14,9 @@ import type { TestResult } from './test-result.ts';
 type Facts = Omit<TestResult, 'verdict'>;
 
 type Judged = Omit<ThresholdResult, 'held'>;
+
+/** A limit on one of these replaces the defaults that no test with many failed buyers can meet. */
+const RELAXED = /^(failedBuyer(s|Share)|confirmP\d+Ms)$/;
 
 export function requirementText({ name, operator, limit }: Judged): string {
   const side = { '<': 'below', '<=': 'at most', '>': 'above', '>=': 'at least' }[operator];
@@ -54,7 +58,13 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
   const answer = isAnswered ? search.shift() : answerOf(facts, attempt);
   const [main] = failures.filter(({ buyers }) => buyers > 0).sort((a, b) => b.buyers - a.buyers);
   return [
-    [answer, faultSentence(attempt), spike && hallSentence(facts, spike), buyerSentence(facts)]
+    [
+      answer,
+      faultSentence(attempt),
+      spike && hallSentence(facts, spike),
+      buyerSentence(facts),
+      ...toleranceSentences([facts]),
+    ]
       .filter(Boolean)
       .join(' '),
     ...(attempt.status === 'failed' ? [why] : []),
@@ -69,6 +79,17 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
     ...uncheckedIn([attempt]),
     ...disturbances,
   ];
+}
+
+/** Explains a pass beside a p99 that falls on failed buyers, by the limits that the user has relaxed. */
+export function toleranceSentences(tests: readonly Pick<Facts, 'outcome' | 'figures' | 'thresholds'>[]): string[] {
+  const limits = tests
+    .filter(({ outcome, figures }) => outcome === 'passed' && figures['confirmP99Ms'] === NEVER_MS)
+    .flatMap(({ thresholds }) => thresholds.filter(({ name, isDefault }) => !isDefault && RELAXED.test(name)));
+  const texts = new Set(limits.map((one) => `${saleLabel(one.name)} ${requirementText(one)}`));
+  return texts.size === 0
+    ? []
+    : [`The limits tolerate buyers without a ticket: they require ${listOf([...texts], 'and')}.`];
 }
 
 /** What the check of any of these tests could not see, each sentence once. */
