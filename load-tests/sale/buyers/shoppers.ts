@@ -4,7 +4,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@seatlog/runtime/testing';
-import { Buyer, type Habits, type ListedRow, SeatMap, Visit, type VisitEnd, wishOf } from '@seatlog/shop-client';
+import {
+  Buyer,
+  type Habits,
+  type ListedRow,
+  type Pause,
+  SeatMap,
+  Visit,
+  type VisitEnd,
+  wishOf,
+} from '@seatlog/shop-client';
 import { eventIdsOf } from '../venue.ts';
 import { type Buyers, type BuyersOptions, withClients } from './buyers.ts';
 import { type Mix, parseMix } from './profiles.ts';
@@ -25,6 +34,14 @@ export function countVisit(tally: Tally, hasQueued: boolean, end: string): void 
   tally.count('soldOutBuyers', Number(end === 'sold-out'));
 }
 
+/** Its patience begins with the first failure, because a request that times out in the shop can use up all of it. */
+class RetryingBuyer extends Buyer {
+  override pauseFor(limitMs?: number): Pause {
+    let pause: Pause | undefined;
+    return (ms) => (pause ??= super.pauseFor(limitMs))(ms);
+  }
+}
+
 class Shopper extends Visit {
   onTurn = (): void => undefined;
 
@@ -42,7 +59,7 @@ export function shoppers(options: BuyersOptions): Buyers {
   const seatMap = new SeatMap(options.api, eventId, new SeededRandom(seed + 1));
   const pause = (ms: number): Promise<boolean> => sleep(ms).then(() => !isCalledOff());
   const buyers = withClients(options, async ({ api }, { userId }) => {
-    const buyer = new Buyer(api, journal, { patienceMs: PATIENCE_MS, pause });
+    const buyer = new RetryingBuyer(api, journal, { patienceMs: PATIENCE_MS, pause });
     const wish = wishOf(habits, random);
     const visit = new Shopper({ ...options, buyer, seatMap, userId, wish });
     const begin = (): void => tally.ready(userId, now() + wish.thinkMs);
