@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { ManualClock } from '@seatlog/runtime/testing';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defaultSettings } from '../../run/plan/settings.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import { Generator, type GeneratorEvent, type GeneratorJob, type Phase } from './generator.ts';
@@ -154,6 +154,30 @@ describe('the generator', () => {
     const ticks = setInterval(() => clock.advance(10), 10);
     onTestFinished(() => clearInterval(ticks));
     expect(await run).toMatchObject({ counts: { offered: 1 }, failedBuyers: [], turnedAway: 0 });
+  });
+
+  it('lets a buyer who shops repeat an order that has timed out in the API, and notes the wait for the basket', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const seats = [{ seatId: 'gala:S2-1-1', reservationId: 'r' }];
+    let orders = 0;
+    await using server = createServer(({ url: path = '' }, response) => {
+      const respond = (status: number, body: object) =>
+        void response.writeHead(status, { connection: 'close' }).end(JSON.stringify(body));
+      if (path === '/session') return respond(201, { session: 'id.signature' });
+      if (path.endsWith('/best')) clock.advance(7000);
+      if (!path.endsWith('/reservations'))
+        return respond(200, { state: 'not-needed', queue: { phase: 'off' }, rows: [], seats, refused: [] });
+      if ((orders += 1) > 1) return respond(202, { orderId: 'o', token: 't', statusUrl: '/reservations/t', seats });
+      vi.advanceTimersByTime(5000);
+      respond(503, { code: 'RESERVATION_UNKNOWN' });
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { clock, run } = await startGenerator(url, { rate: 1, profile: 'page', think: 0, mix: 'leaving=0' });
+    using _ticks = setInterval(() => clock.advance(1000), 20);
+    const { counts, failedBuyers, waitingSince = {} } = await run;
+    expect([counts.acked, failedBuyers, Object.keys(waitingSince)]).toEqual([1, [], ['gala-0']]);
   });
 
   it('requests the same seats with the same keys if the seed is the same', async () => {
