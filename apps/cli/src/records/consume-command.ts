@@ -1,16 +1,18 @@
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import type {
-  Admin,
-  Consumer,
-  ConsumerOptions,
-  KafkaClient,
-  TopicPartition,
-  TopicPartitionOffset,
+import {
+  type Admin,
+  type Consumer,
+  type ConsumerOptions,
+  isTransientCommitError,
+  type KafkaClient,
+  KafkaClientError,
+  type TopicPartition,
+  type TopicPartitionOffset,
 } from '@seatlog/kafka-client';
 import { integer, integers, milliseconds, exactKeyValue, repeated, requiredNames, unescaped } from '../arguments.ts';
 import { consumerOptions, isAutoCommitEnabled } from '../client-properties.ts';
 import type { Context } from '../context.ts';
-import { hasCode, OperationError } from '../failures.ts';
+import { OperationError } from '../failures.ts';
 import { matchTopics, type OffsetLookup, partitionName, selectPartitions } from '../partitions.ts';
 import { parseOffset, resolveRange } from './offset-range.ts';
 import { readRecords } from './read-records.ts';
@@ -97,7 +99,7 @@ export function addConsumeCommand(program: CommandUnknownOpts, context: Context)
       if (options.json || !context.isText) await context.documents(records.map(recordDocument));
       else await context.write(Buffer.concat(records.map(format)));
       count += records.length;
-      if (commits) await commit(consumer, offsets, context);
+      if (commits) await commit(consumer, offsets, context, options.timeoutMs === undefined);
     }
     if (!quiet) context.note(`Processed a total of ${count} messages`);
   });
@@ -164,12 +166,22 @@ function subscribe(
   return consumer;
 }
 
-async function commit(consumer: Consumer, offsets: readonly TopicPartitionOffset[], context: Context): Promise<void> {
-  try {
-    await consumer.commit(offsets);
-  } catch (error) {
-    if (!hasCode(error, 'NOT_ASSIGNED', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'))
-      throw error;
-    context.note(`warning: the group may read the last records again: ${error.message}`);
+/** With `waitsOutOutages`, the commit is repeated until a coordinator responds, because no later one may follow. */
+async function commit(
+  consumer: Consumer,
+  offsets: readonly TopicPartitionOffset[],
+  context: Context,
+  waitsOutOutages: boolean,
+): Promise<void> {
+  for (;;) {
+    try {
+      return await consumer.commit(offsets);
+    } catch (error) {
+      if (!(error instanceof KafkaClientError) || !isTransientCommitError(error)) throw error;
+      const isOutage = error.retriable && error.code !== 'UNKNOWN_TOPIC_OR_PARTITION';
+      if (!isOutage || !waitsOutOutages || context.terminal.signal.aborted)
+        return context.note(`warning: the group may read the last records again: ${error.message}`);
+      context.note(`warning: cannot commit, retrying: ${error.message}`);
+    }
   }
 }

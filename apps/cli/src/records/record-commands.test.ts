@@ -33,6 +33,26 @@ describe('produce', () => {
 });
 
 describe('consume', () => {
+  it('outlasts an outage of its coordinator, and commits afterwards', async () => {
+    const { cluster, ok, run } = await withBroker();
+    await ok('produce seats', 'a\n');
+    // Each commit gives up before its first retry.
+    const settings = '-X request.timeout.ms=20000 -X retry.backoff.ms=60000 -X retry.backoff.max.ms=60000';
+    cluster.onRequest('offsetCommit', { fail: 'COORDINATOR_LOAD_IN_PROGRESS', times: 2 });
+    expect(await run(`consume seats -e -G mailer ${settings}`)).toMatchObject({ code: 0, stdout: 'a\n' });
+    expect(await ok('consume seats -e -G mailer')).toBe('');
+  });
+
+  it.each(['GROUP_ID_NOT_FOUND', 'STALE_MEMBER_EPOCH'] as const)('only warns if a commit gets %s', async (fail) => {
+    const { cluster, ok, run } = await withBroker();
+    await ok('produce seats', 'a\n');
+    cluster.onRequest('offsetCommit', { fail });
+    expect(await run('consume seats -e -G mailer')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('may read the last records again'),
+    });
+  });
+
   it('formats keys, headers and tombstones like kcat and like Kafka', async () => {
     const { ok } = await withBroker();
     await ok('produce seats -K: -Z -H from=web -z lz4', 'a:x:y\nb:\n');
