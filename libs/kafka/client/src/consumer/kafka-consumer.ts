@@ -20,7 +20,7 @@ import {
 } from './consumer-errors.ts';
 import type { ConsumerSettings } from './consumer-options.ts';
 import { ConsumerProtocolSession } from './group/consumer-protocol-session.ts';
-import { Coordinator } from './group/coordinator.ts';
+import { Coordinator, coordinatorTimeoutMs } from './group/coordinator.ts';
 import { isTopicRecreated } from './fetching/fetch-plan.ts';
 import { Fetcher } from './fetching/fetcher.ts';
 import { GroupSession } from './group/group-session.ts';
@@ -30,7 +30,7 @@ import { LoopBatch } from './loop/loop-batch.ts';
 import type { MemberSession } from './group/member-session.ts';
 import { OffsetCommits } from './commits/offset-commits.ts';
 import { OffsetFetcher } from './fetching/offset-fetcher.ts';
-import { PartitionReader, type StartPosition } from './fetching/partition-reader.ts';
+import { offsetPosition, PartitionReader, type StartPosition } from './fetching/partition-reader.ts';
 import { PolledOffsets } from './commits/polled-offsets.ts';
 import { ProgressMonitor } from './loop/progress-monitor.ts';
 import type { TakenBatch } from './loop/taken-batch.ts';
@@ -111,8 +111,11 @@ export class KafkaConsumer implements Consumer {
     });
     const { groupId } = settings;
     const coordinator = groupId === null ? null : new Coordinator(cluster, groupId);
+    const timeoutMs = coordinatorTimeoutMs(cluster, settings);
     const offsets =
-      groupId === null || coordinator === null ? null : new GroupOffsets(coordinator, groupId, `${purpose}-offsets`);
+      groupId === null || coordinator === null
+        ? null
+        : new GroupOffsets(coordinator, groupId, `${purpose}-offsets`, timeoutMs);
     const Session = settings.groupProtocol === 'consumer' ? ConsumerProtocolSession : GroupSession;
     this.#session =
       groupId === null || coordinator === null || this.#declarations.size === 0
@@ -455,10 +458,12 @@ export class KafkaConsumer implements Consumer {
       await this.#runCallback(this.#settings.onLost, partitions);
     } else {
       await this.#loop.whenReleased(readers);
-      await this.#commits.flush();
+      // A coordinator that takes longer than a session has given the partitions to others.
+      const flush = (): Promise<boolean> => this.#waitAtMost(this.#commits.flush(), this.#settings.sessionTimeoutMs);
+      const isFlushed = await flush();
       await this.#runCallback(this.#settings.onRevoked, partitions);
       // The callback may have called `seek()`, or committed the records before a marker.
-      if (this.#settings.onRevoked !== null) await this.#commits.flush();
+      if (isFlushed && this.#settings.onRevoked !== null) await flush();
     }
     for (const reader of readers) this.#drop(reader);
   }
@@ -558,6 +563,7 @@ export class KafkaConsumer implements Consumer {
 
   async #sendCommit(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void> {
     if (this.#committer === null) throw missingGroupId();
+    const owned = this.#session === null ? [] : readers.filter(({ abort }) => !abort.signal.aborted);
     if (this.#fetcher.isMetadataInDoubt) {
       const { ports, requestTimeoutMs } = this.#cluster.settings;
       await this.#cluster.refresh({ deadline: ports.clock.monotonic() + requestTimeoutMs });
@@ -566,15 +572,19 @@ export class KafkaConsumer implements Consumer {
       // The offset would skip the first records of the new topic.
       const stale = readers.find((reader) => isTopicRecreated(reader, this.#cluster.metadata));
       if (stale !== undefined) throw topicRecreated(stale);
+      // The partition may have returned since, and another member may have committed a later offset in between.
+      const gone = owned.find(({ abort }) => abort.signal.aborted);
+      if (gone !== undefined) throw notAssigned(gone);
     });
     this.#polled.onCommitted(offsets);
   }
 
-  /** Waits for the promise, but not longer than `timeoutMs`. Ignores its errors. */
-  async #waitAtMost(promise: Promise<void>, timeoutMs: number): Promise<void> {
+  /** Waits for the promise, but not longer than `timeoutMs`. Returns whether it has resolved. */
+  async #waitAtMost(promise: Promise<void>, timeoutMs: number): Promise<boolean> {
     const { ports } = this.#cluster.settings;
     const deadline = ports.clock.monotonic() + timeoutMs;
-    await within(promise, { deadline }, ports, consumerClosed).catch(() => undefined);
+    const [{ status }] = await Promise.allSettled([within(promise, { deadline }, ports, consumerClosed)]);
+    return status === 'fulfilled';
   }
 
   #stateName(): ConsumerState {
@@ -587,11 +597,4 @@ export class KafkaConsumer implements Consumer {
 export function asKafkaConsumer(consumer: object): KafkaConsumer {
   if (consumer instanceof KafkaConsumer) return consumer;
   throw invalidArgument('this is not a consumer', 'pass the result of client.consumer()');
-}
-
-function offsetPosition(offset: number): StartPosition {
-  if (!Number.isSafeInteger(offset) || offset < 0) {
-    throw invalidArgument(`${offset} is not a valid offset`, 'use an integer of at least 0');
-  }
-  return { type: 'offset', offset, leaderEpoch: -1 };
 }

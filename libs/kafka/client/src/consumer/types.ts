@@ -115,7 +115,8 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly assignors?: readonly AssignorName[];
   /**
    * Time without a heartbeat after which the group removes this consumer, in milliseconds. Must be within the broker's
-   * `group.min.session.timeout.ms` and `group.max.session.timeout.ms`. Default 45000.
+   * `group.min.session.timeout.ms` and `group.max.session.timeout.ms`. A join or a commit without a response is sent
+   * again after this time. Default 45000.
    */
   readonly sessionTimeoutMs?: number;
   /** Interval between heartbeats in milliseconds. At most half of `sessionTimeoutMs`. Default 3000. */

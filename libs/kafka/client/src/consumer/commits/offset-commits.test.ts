@@ -97,8 +97,14 @@ describe('a consumer', () => {
     [
       'after a commit in the background',
       AUTOMATIC,
-      (c) => (c.mark(1), void c.offsets.flush(), c.commit(15)),
+      (c) => (c.mark(1), void c.offsets.flush(), c.time.schedule(10, () => c.commit(15))),
       '12 at 0, 15 at 100',
+    ],
+    [
+      'a later offset only after a commit that has waited for the background',
+      AUTOMATIC,
+      (c) => (c.commit(11), void c.offsets.flush(), c.commit(12), c.finish()),
+      '11 at 0, 12 at 100, 15 at 5100',
     ],
     [
       'nothing that a transaction commits',

@@ -33,6 +33,8 @@ export class OffsetCommits {
   readonly #shortDelayMs: number;
   readonly #due = new Map<PartitionReader, OffsetToCommit>();
   readonly #inFlight = new Set<Promise<void>>();
+  /** The readers of requested commits that wait for the background commit. */
+  readonly #queued = new Set<readonly PartitionReader[]>();
   #delayMs: number;
   #isAutomatic: boolean;
   /** False for a consumer with manual assignment until it commits, because it may only read the offsets of a group. */
@@ -93,7 +95,11 @@ export class OffsetCommits {
   /** Commits at the request of the application. */
   async commit(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void> {
     this.#ownsOffsets = true;
-    const send = (): Promise<void> => this.#send(offsets, readers);
+    const send = (): Promise<void> => {
+      this.#queued.delete(readers);
+      return this.#send(offsets, readers);
+    };
+    this.#queued.add(readers);
     const commit = this.#background === null ? send() : this.#background.then(send);
     this.#inFlight.add(commit);
     try {
@@ -118,8 +124,11 @@ export class OffsetCommits {
   /** Commits the due offsets. Never rejects: records whose offsets are not committed are consumed again. */
   flush(): Promise<void> {
     const flush = Promise.allSettled([this.#background, ...this.#inFlight]).then(async () => {
+      // A queued commit would overwrite an offset that has become due after it. That offset stays due.
+      const queued = new Set([...this.#queued].flat());
+      const due = new Map([...this.#due].filter(([reader]) => reader.isClosing || !queued.has(reader)));
       try {
-        if (this.#due.size > 0) await this.#send([...this.#due.values()], [...this.#due.keys()]);
+        if (due.size > 0) await this.#send([...due.values()], [...due.keys()]);
       } catch (error) {
         if (error instanceof KafkaClientError) this.#port.onError(error);
       }

@@ -4,6 +4,7 @@
  * `position` is the offset of the next record for the loop. `fetchOffset` is the next offset to fetch, which is ahead
  * by what is buffered.
  */
+import { invalidArgument } from '../consumer-errors.ts';
 import type { FetchedRecord, RecordSource } from './consumed-record.ts';
 import { extentOf, FetchedBlock, type AbortedTransaction, type BlockOptions } from './fetched-block.ts';
 import { partitionKey } from '../partition-sets.ts';
@@ -286,4 +287,11 @@ export class PartitionReader {
     if (next === undefined) return putBack;
     return { ...putBack, records: records.slice(0, maxRecords), nextOffset: next.offset, leaderEpoch: -1 };
   }
+}
+
+export function offsetPosition(offset: number): StartPosition {
+  if (!Number.isSafeInteger(offset) || offset < 0) {
+    throw invalidArgument(`${offset} is not a valid offset`, 'use an integer of at least 0');
+  }
+  return { type: 'offset', offset, leaderEpoch: -1 };
 }

@@ -9,7 +9,7 @@ import { brokerError } from '../../broker-error.ts';
 import { asClientError, type KafkaClientError } from '../../errors.ts';
 import type { Cancel } from '../../ports.ts';
 import type { MemberState } from './group-events.ts';
-import { callbackFailed, MemberSession, type MemberView } from './member-session.ts';
+import { callbackFailed, MEMBERSHIP_LOST, MemberSession, type MemberView } from './member-session.ts';
 import { includesPartition } from '../partition-sets.ts';
 import type { TopicPartition } from '../types.ts';
 
@@ -25,13 +25,6 @@ const JOIN_EPOCH = 0;
 const LEAVE_EPOCH = -1;
 /** The group keeps the partitions of a static member until its session expires. */
 const STATIC_LEAVE_EPOCH = -2;
-/** Long enough to find a coordinator that has moved since the last heartbeat. */
-const LEAVE_RETRY_MS = 2000;
-const MEMBERSHIP_LOST: ReadonlySet<number> = new Set([
-  ErrorCode.FENCED_MEMBER_EPOCH,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.GROUP_ID_NOT_FOUND,
-]);
 
 export class ConsumerProtocolSession extends MemberSession {
   #phase: 'idle' | 'active' | 'poll-timed-out' | 'leaving' | 'left' | 'failed' = 'idle';
@@ -237,17 +230,10 @@ export class ConsumerProtocolSession extends MemberSession {
   async #leave(): Promise<void> {
     this.#mustLeave = false;
     const request = this.#identity(this.settings.groupInstanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH);
-    const deadline = this.cluster.settings.ports.clock.monotonic() + LEAVE_RETRY_MS;
-    try {
-      await this.coordinator.retry(this.purpose, { deadline }, async (connection) => {
-        const { errorCode } = await connection.request(apis.consumerGroupHeartbeat, request);
-        if (errorCode === ErrorCode.NONE || MEMBERSHIP_LOST.has(errorCode)) return;
-        throw brokerError(errorCode, { summary: `group ${this.groupId}: leaving failed` });
-      });
-    } catch (cause) {
-      // The coordinator removes the member at the session timeout.
-      this.listener.onWarning(asClientError(cause));
-    }
+    await this.sendLeave(
+      this.purpose,
+      async (connection) => (await connection.request(apis.consumerGroupHeartbeat, request)).errorCode,
+    );
   }
 
   #identity(memberEpoch: number) {

@@ -113,6 +113,11 @@ export class Coordinator {
   }
 }
 
+/** How long a member waits for a response of its coordinator. After one session timeout, it has lost its partitions. */
+export function coordinatorTimeoutMs(cluster: Cluster, member: { readonly sessionTimeoutMs: number }): number {
+  return Math.min(cluster.settings.requestTimeoutMs, member.sessionTimeoutMs);
+}
+
 /** Returns whether an error code means that the coordinator must be looked up again. */
 export function hasCoordinatorMoved(errorCode: number): boolean {
   return errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;

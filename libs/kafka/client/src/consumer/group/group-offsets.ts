@@ -5,7 +5,7 @@
 import { apis, ErrorCode, type RequestInput, type ResponseOf } from '@seatlog/kafka-protocol';
 import { brokerError } from '../../broker-error.ts';
 import type { KafkaClientError } from '../../errors.ts';
-import type { BrokerConnection } from '../../network/broker-connection.ts';
+import type { BrokerConnection, CallOptions } from '../../network/broker-connection.ts';
 import type { TimeLimit } from '../../time-limit.ts';
 import type { Coordinator } from './coordinator.ts';
 import { partitionKey } from '../partition-sets.ts';
@@ -46,8 +46,11 @@ export class GroupOffsets {
   readonly #coordinator: Coordinator;
   readonly #groupId: string;
   readonly #purpose: string;
+  readonly #options: CallOptions;
 
-  constructor(coordinator: Coordinator, groupId: string, purpose: string) {
+  /** `timeoutMs` limits one attempt outside a transaction. The default is the client's `requestTimeoutMs`. */
+  constructor(coordinator: Coordinator, groupId: string, purpose: string, timeoutMs?: number) {
+    this.#options = { timeoutMs };
     this.#coordinator = coordinator;
     this.#groupId = groupId;
     this.#purpose = purpose;
@@ -68,8 +71,10 @@ export class GroupOffsets {
       const response =
         transaction !== undefined
           ? await this.#commitInTransaction(connection, offsets, membership(), transaction)
-          : await connection.request(apis.offsetCommit, (version) =>
-              commitRequest(this.#groupId, offsets, membership(), version),
+          : await connection.request(
+              apis.offsetCommit,
+              (version) => commitRequest(this.#groupId, offsets, membership(), version),
+              this.#options,
             );
       for (const { name, partitions } of response.topics) {
         for (const { partitionIndex, errorCode } of partitions) {
@@ -87,8 +92,10 @@ export class GroupOffsets {
     requireStable = false,
   ): Promise<readonly FetchedOffset[]> {
     return this.#coordinator.retry(this.#purpose, limit, async (connection) => {
-      const response = await connection.request(apis.offsetFetch, (version) =>
-        fetchRequest(this.#groupId, partitions, requireStable, version),
+      const response = await connection.request(
+        apis.offsetFetch,
+        (version) => fetchRequest(this.#groupId, partitions, requireStable, version),
+        this.#options,
       );
       const { errorCode, topics } = response.groups[0] ?? response;
       const codes = [errorCode, ...topics.flatMap((topic) => topic.partitions.map((partition) => partition.errorCode))];

@@ -189,14 +189,46 @@ describe('a member of a classic group', () => {
     expect(consumer.health()).toMatchObject({ healthy: false, stalled: false });
   });
 
-  it('waits for a join that takes as long as the slowest member may', async () => {
-    const { cluster, start, after } = setUp({ maxPollIntervalMs: 60_000 });
-    cluster.script(apis.joinGroup, () => 'drop-request');
+  it.each([apis.joinGroup, apis.syncGroup])(
+    'F74: repeats the same $name after each session timeout, for as long as the group needs',
+    async (api) => {
+      const { cluster, start, after } = setUp({ sessionTimeoutMs: 10_000, maxPollIntervalMs: 3_600_000 });
+      cluster.script(api, () => (cluster.countOf(api.name) <= 3 ? 'drop-request' : 'handle'));
+      void start();
+      expect(await after(29_000)).toEqual([]);
+      expect(await after(2000)).toEqual(['assigned 0']);
+      const [first, ...repeated] = cluster.bodiesOf(api);
+      expect(repeated.slice(0, 3)).toEqual([first, first, first]);
+    },
+  );
+
+  it('F74: repeats a commit after one session timeout', async () => {
+    const { cluster, start, after, write } = setUp({ sessionTimeoutMs: 10_000 });
+    cluster.script(apis.offsetCommit, () => (cluster.countOf('OffsetCommit') === 1 ? 'drop-request' : 'handle'));
     void start();
-    await after(64_000);
-    expect(cluster.countOf('JoinGroup')).toBe(1);
-    await after(3000);
-    expect([cluster.countOf('JoinGroup'), cluster.countOf('FindCoordinator')]).toEqual([2, 2]);
+    await write(['a']);
+    await after(11_000);
+    expect(cluster.group.offsets.get('t-0')).toBe(1);
+  });
+
+  it('F74: leaves and closes after one session timeout if its last commit gets no response', async () => {
+    const { cluster, consumer, after, write } = setUp({ sessionTimeoutMs: 10_000, autoCommitIntervalMs: 60_000 });
+    cluster.script(apis.offsetCommit, () => 'drop-request');
+    void Array.fromAsync(consumer.batches());
+    await write(['a']);
+    await after(1000);
+    void consumer.close();
+    await after(11_000);
+    expect([cluster.countOf('LeaveGroup'), consumer.health().state]).toEqual([1, 'closed']);
+  });
+
+  it('F28: sends its leave again if the coordinator has moved', async () => {
+    const { cluster, consumer, start, after, mockTime } = setUp();
+    cluster.respond(apis.leaveGroup, { errorCode: ErrorCode.NOT_COORDINATOR }, { errorCode: ErrorCode.NONE });
+    void start();
+    await after(1000);
+    await mockTime.until(consumer.close());
+    expect([cluster.countOf('LeaveGroup'), cluster.countOf('FindCoordinator')]).toEqual([2, 2]);
   });
 
   it('starts where onAssigned has sought, and commits a seek of onRevoked', async () => {

@@ -7,9 +7,9 @@
  */
 import { apis, ErrorCode } from '@seatlog/kafka-protocol';
 import { asClientError, KafkaClientError } from '../../errors.ts';
-import type { BrokerConnection } from '../../network/broker-connection.ts';
+import type { BrokerConnection, CallOptions } from '../../network/broker-connection.ts';
 import type { Cancel } from '../../ports.ts';
-import { hasCoordinatorMoved } from './coordinator.ts';
+import { coordinatorTimeoutMs, hasCoordinatorMoved } from './coordinator.ts';
 import type { JoinedMember, MemberEffectResult, MemberAssignment, MemberEffect, MemberEvent } from './group-events.ts';
 import { GroupMember } from './group-member.ts';
 import {
@@ -22,12 +22,6 @@ import {
 } from './group-requests.ts';
 import { callbackFailed, MemberSession } from './member-session.ts';
 import { PartitionCounts } from './partition-counts.ts';
-
-/**
- * Extra time for a JoinGroup response in milliseconds, because the coordinator responds only at the end of the
- * rebalance timeout if a member is missing.
- */
-const JOIN_GRACE_MS = 5000;
 
 /** Errors that report a change in the member's group. */
 const GROUP_ERRORS: ReadonlySet<number> = new Set([
@@ -144,14 +138,15 @@ export class GroupSession extends MemberSession {
   async #join(member: Extract<MemberEffect, { type: 'join' }>): Promise<void> {
     this.publishEvent('joining', member.owned);
     try {
-      const connection = await this.coordinator.connection(this.purpose);
-      const response = await connection.request(
-        apis.joinGroup,
-        (version) => joinRequest(this.groupId, this.settings, this.topics, member, version),
-        { timeoutMs: this.settings.maxPollIntervalMs + JOIN_GRACE_MS },
+      const response = await this.#awaitGroup((connection, options) =>
+        connection.request(
+          apis.joinGroup,
+          (version) => joinRequest(this.groupId, this.settings, this.topics, member, version),
+          options,
+        ),
       );
       this.recordContact();
-      if (response.skipAssignment) await this.#adoptAssignment(connection);
+      if (response.skipAssignment) await this.#adoptAssignment();
       this.#completeEffect({ type: 'joined', response });
     } catch (cause) {
       this.#requestFailed(cause);
@@ -159,10 +154,30 @@ export class GroupSession extends MemberSession {
   }
 
   /**
+   * Sends a request whose response waits for the other members, which can take their whole `maxPollIntervalMs`. A silent
+   * connection looks the same, so the request is repeated on a new connection after each session timeout. The
+   * coordinator replaces the earlier request.
+   */
+  async #awaitGroup<Response>(
+    send: (connection: BrokerConnection, options: CallOptions) => Promise<Response>,
+  ): Promise<Response> {
+    for (;;) {
+      const connection = await this.coordinator.connection(this.purpose);
+      try {
+        return await send(connection, { timeoutMs: this.settings.sessionTimeoutMs });
+      } catch (cause) {
+        if (asClientError(cause).code !== 'REQUEST_TIMEOUT' || !this.member.isJoining) throw cause;
+        this.coordinator.markUnknown();
+      }
+    }
+  }
+
+  /**
    * A static leader that restarts keeps the assignment of its predecessor (KIP-814). It must know how many partitions that
    * covers, or the group would never get new ones. If DescribeGroups is denied, the group rebalances once.
    */
-  async #adoptAssignment(connection: BrokerConnection): Promise<void> {
+  async #adoptAssignment(): Promise<void> {
+    const connection = await this.coordinator.connection(this.purpose);
     const { groups } = await connection.request(apis.describeGroups, { groups: [this.groupId] });
     const assigned = (groups[0]?.members ?? []).flatMap(({ memberAssignment }) =>
       memberAssignment.length === 0 ? [] : decodePartitions(memberAssignment),
@@ -187,14 +202,18 @@ export class GroupSession extends MemberSession {
 
   async #sync(protocolName: string, assignments: readonly MemberAssignment[]): Promise<void> {
     const { memberId, generation } = this.member;
-    const { groupInstanceId, maxPollIntervalMs } = this.settings;
+    const request = (version: number): ReturnType<typeof syncRequest> =>
+      syncRequest(
+        this.groupId,
+        this.settings.groupInstanceId,
+        protocolName,
+        { memberId, generation },
+        assignments,
+        version,
+      );
     try {
-      const connection = await this.coordinator.connection(this.purpose);
-      const response = await connection.request(
-        apis.syncGroup,
-        (version) =>
-          syncRequest(this.groupId, groupInstanceId, protocolName, { memberId, generation }, assignments, version),
-        { timeoutMs: maxPollIntervalMs + JOIN_GRACE_MS },
+      const response = await this.#awaitGroup((connection, options) =>
+        connection.request(apis.syncGroup, request, options),
       );
       this.recordContact();
       const partitions = response.errorCode === ErrorCode.NONE ? decodePartitions(response.assignment) : [];
@@ -235,8 +254,8 @@ export class GroupSession extends MemberSession {
   }
 
   async #leave(memberId: string): Promise<void> {
-    await this.#sendLast((connection) =>
-      connection.request(apis.leaveGroup, (version) => leaveRequest(this.groupId, memberId, version)),
+    await this.#sendLast((connection, options) =>
+      connection.request(apis.leaveGroup, (version) => leaveRequest(this.groupId, memberId, version), options),
     );
     this.#completeEffect({ type: 'left' });
   }
@@ -246,17 +265,21 @@ export class GroupSession extends MemberSession {
     const { groupInstanceId, livenessPort } = this.settings;
     if (groupInstanceId === null || livenessPort === 0) return this.listener.onLeft();
     const request = { groupId: this.groupId, generationId: -1, memberId: this.member.memberId };
-    void this.#sendLast((connection) => connection.request(apis.heartbeat, request)).then(() => this.listener.onLeft());
+    // Every response is final: the request has no valid generation, and a new coordinator has not seen the port.
+    const sent = this.#sendLast(async (connection, options) => {
+      await connection.request(apis.heartbeat, request, options);
+      return { errorCode: ErrorCode.NONE };
+    });
+    void sent.then(() => this.listener.onLeft());
   }
 
   /** Uses a separate connection, because a join may be in flight on the other. */
-  async #sendLast(send: (connection: BrokerConnection) => Promise<unknown>): Promise<void> {
+  async #sendLast(
+    send: (connection: BrokerConnection, options: CallOptions) => Promise<{ readonly errorCode: number }>,
+  ): Promise<void> {
     const purpose = `${this.purpose}-leave`;
-    try {
-      await send(await this.coordinator.connection(purpose));
-    } catch {
-      // Ignored: the coordinator removes the member at the session timeout.
-    }
+    const options = { timeoutMs: coordinatorTimeoutMs(this.cluster, this.settings) };
+    await this.sendLeave(purpose, async (connection) => (await send(connection, options)).errorCode);
     this.cluster.closeConnections(purpose, memberLeft());
   }
 

@@ -3,12 +3,22 @@ import { retryPauseMs } from '../../backoff.ts';
 import { brokerError } from '../../broker-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { publishRetry, rebalanceChannel } from '../../diagnostics.ts';
-import { KafkaClientError } from '../../errors.ts';
+import { asClientError, KafkaClientError } from '../../errors.ts';
+import type { BrokerConnection } from '../../network/broker-connection.ts';
 import type { Cancel } from '../../ports.ts';
 import type { ConsumerSettings } from '../consumer-options.ts';
 import type { Coordinator } from './coordinator.ts';
 import type { MemberState } from './group-events.ts';
 import type { TopicPartition } from '../types.ts';
+
+/** Long enough to find a coordinator that has moved since the last heartbeat. */
+const LEAVE_RETRY_MS = 2000;
+
+export const MEMBERSHIP_LOST: ReadonlySet<number> = new Set([
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+]);
 
 export interface GroupSessionListener {
   /** Partitions are revoked or lost. Resolves when no batch of them is in progress and the callback has finished. */
@@ -118,6 +128,21 @@ export abstract class MemberSession {
     publishRetry(clientId, 'group', code, failures);
     this.coordinator.markUnknown();
     return retryPauseMs(retryBackoff, failures, ports.random.fraction());
+  }
+
+  /** Sends the request that ends the membership, also to a new coordinator. `send` returns its error code. */
+  protected async sendLeave(purpose: string, send: (connection: BrokerConnection) => Promise<number>): Promise<void> {
+    const deadline = this.cluster.settings.ports.clock.monotonic() + LEAVE_RETRY_MS;
+    try {
+      await this.coordinator.retry(purpose, { deadline }, async (connection) => {
+        const errorCode = await send(connection);
+        if (errorCode === ErrorCode.NONE || MEMBERSHIP_LOST.has(errorCode)) return;
+        throw brokerError(errorCode, { summary: `group ${this.groupId}: leaving failed` });
+      });
+    } catch (cause) {
+      // The coordinator removes the member at the session timeout.
+      this.listener.onWarning(asClientError(cause));
+    }
   }
 
   #armPollCheck(): void {
