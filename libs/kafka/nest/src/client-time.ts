@@ -5,6 +5,8 @@ import { realClock, realTimers } from '@seatlog/runtime/real-time';
 export interface ClientTime {
   /** Returns monotonic milliseconds. */
   now(): number;
+  /** Returns a function that cancels the timer. */
+  schedule(ms: number, action: () => void): () => void;
   /** Rejects if the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
@@ -13,6 +15,7 @@ export function clientTime({ ports }: ClientOptions): ClientTime {
   const timers = ports?.timers ?? realTimers;
   return {
     now: () => (ports?.clock ?? realClock).monotonic(),
+    schedule: (ms, action) => timers.schedule(ms, action),
     async sleep(ms, signal) {
       signal.throwIfAborted();
       const ended = Promise.withResolvers<void>();

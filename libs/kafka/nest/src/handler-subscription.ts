@@ -23,6 +23,7 @@ import { HandOver } from './hand-over.ts';
 import { HandlerTransactions } from './handler-transactions.ts';
 import type { HandlerConsumerOptions } from './kafka-handler.ts';
 import type { ConsumerInterceptor, KafkaModuleOptions } from './kafka-options.ts';
+import { PollCommits } from './poll-commits.ts';
 import { PollProgress } from './poll-progress.ts';
 import { type BoundHandler, HandlerCrashError, type RecordProcessor } from './record-processor.ts';
 
@@ -37,6 +38,9 @@ const RESTART_PAUSE_MS = 1000;
 /** Consecutive failures that a retry does not fix, such as a missing permission. */
 const MAX_FAILURES = 3;
 const LEAVE_TIMEOUT_MS = 1000;
+/** Longer than the default session timeout, after which every request to the coordinator is sent again. */
+const NO_CONTACT_MS = 60_000;
+const DESCRIBE_TIMEOUT_MS = 5000;
 
 export interface HandlerProgress {
   /** Class and method. */
@@ -68,6 +72,9 @@ export class HandlerSubscription {
   /** Aborts the handler as well. */
   readonly #aborting = new AbortController();
   #consumer: Consumer<AnyTopic> | null = null;
+  #consumerSince = 0;
+  /** The start of the listeners of `assigned`, while they run. */
+  #assigningSince: number | null = null;
   /** The poll in progress, which must know of all seeks. */
   #progress: PollProgress | null = null;
   /** Settles when the calls of the latest poll have ended. */
@@ -173,6 +180,21 @@ export class HandlerSubscription {
     return { handler: this.#handler.name, groupId, ...(isRepeating ? repeats : wait) };
   }
 
+  async findHang(): Promise<string | null> {
+    const { stallTimeoutMs = STALL_TIMEOUT_MS, sessionTimeoutMs = 0, groupId } = this.#options;
+    if (groupId === undefined) return null;
+    const now = this.#time.now();
+    const isCallHanging = Math.max(this.#processor.attemptMs, now - (this.#assigningSince ?? now)) >= stallTimeoutMs;
+    const health = this.#consumer?.health();
+    const silentMs = health === undefined ? 0 : (health.sinceHeartbeatMs ?? now - this.#consumerSince);
+    if (!isCallHanging && silentMs < Math.max(NO_CONTACT_MS, 2 * sessionTimeoutMs)) return null;
+    const [group] = await this.#client.admin().describeGroups([groupId], { timeoutMs: DESCRIBE_TIMEOUT_MS });
+    if (isCallHanging) return `a call of ${this.#handler.name} does not end`;
+    // A join waits for the other members.
+    const isRebalancing = group?.state.endsWith('Rebalance') === true;
+    return isRebalancing ? null : `the consumer of ${this.#handler.name} does not reach its group`;
+  }
+
   lag(): readonly PartitionLag[] {
     return this.#consumer?.lag() ?? [];
   }
@@ -233,22 +255,33 @@ export class HandlerSubscription {
         this.#wasAssigned = true;
         this.#sizer.reset();
         this.#processor.onAssigned(partitions);
-        await this.#handler.emit('assigned', partitions, {
-          seek: (target) => (this.#progress ?? consumer).seek(target),
-        });
+        this.#assigningSince = this.#time.now();
+        try {
+          await this.#handler.emit('assigned', partitions, {
+            seek: (target) => (this.#progress ?? consumer).seek(target),
+          });
+        } finally {
+          this.#assigningSince = null;
+        }
       },
     });
     const { transactional } = this.#handler.options;
     await using transactions =
       transactional === undefined ? null : new HandlerTransactions(this.#client, consumer, transactional);
     this.#consumer = consumer;
+    this.#consumerSince = this.#time.now();
+    const commits = new PollCommits(this.#time, (error) =>
+      this.#logger.warn('cannot commit offsets, continuing', { error, handler: this.#handler.name }),
+    );
     try {
-      const signal = AbortSignal.any([this.#stopping.signal, leaving]);
+      const signal = AbortSignal.any([this.#stopping.signal, leaving, commits.signal]);
       const options = { signal, maxRecords: () => this.#sizer.size, commitProgress: true };
       for await (const poll of consumer.polls(options)) {
-        this.#processing = this.#process(consumer, poll, transactions, leaving);
+        this.#processing = this.#process(consumer, poll, transactions, commits, leaving);
         await abortable(this.#processing, leaving);
+        if (commits.signal.aborted) break;
       }
+      commits.signal.throwIfAborted();
     } finally {
       this.#consumer = null;
     }
@@ -270,6 +303,7 @@ export class HandlerSubscription {
     consumer: Consumer<AnyTopic>,
     poll: PolledBatches<AnyTopic>,
     transactions: HandlerTransactions | null,
+    commits: PollCommits,
     leaving: AbortSignal,
   ): Promise<void> {
     const progress = new PollProgress(consumer, poll.batches);
@@ -286,8 +320,15 @@ export class HandlerSubscription {
       await this.#intercept({ type: 'process', ...step }, () =>
         this.#processor.process({ progress, signal, transactions, sizer: this.#sizer }),
       );
-      await this.#intercept({ type: 'commit', ...step }, () => transactions?.commit(progress.offsets) ?? poll.commit());
-      this.#failures = 0;
+      const commit = async (): Promise<void> => {
+        await this.#intercept(
+          { type: 'commit', ...step },
+          () => transactions?.commit(progress.offsets) ?? poll.commit(),
+        );
+        this.#failures = 0;
+      };
+      // The next transaction cannot begin before this one has ended.
+      await (transactions === null ? commits.run(commit) : commit());
     } catch (error) {
       transactions?.signal.throwIfAborted();
       // If all partitions were lost, their new owners consume the records again. If only some were lost, the consumer

@@ -101,6 +101,16 @@ export class KafkaConsumers implements OnApplicationBootstrap, BeforeApplication
     return this.#subscriptions.map((subscription) => subscription.progress());
   }
 
+  /**
+   * Describes the consumers that hang: a call has not ended within `stallTimeoutMs`, or the consumer has not reached its
+   * group for a minute. Only then does it contact the brokers. It rejects if they do not respond, because they may be the
+   * cause.
+   */
+  async findHangs(): Promise<readonly string[]> {
+    const hangs = await Promise.all(this.#subscriptions.map((subscription) => subscription.findHang()));
+    return hangs.filter((hang) => hang !== null);
+  }
+
   #startNew(application: ApplicationPhaseModule, onFatalError: (error: unknown) => void): void {
     if (this.#mayStart?.() === false) return;
     this.#mayStart = undefined;

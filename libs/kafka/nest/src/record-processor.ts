@@ -58,6 +58,8 @@ interface Wait {
   readonly since: number;
   /** The time of the first failure, while it is being retried. */
   failedAt?: number;
+  /** The start of the running attempt. Null in the pause before a retry. */
+  attemptSince?: number | null;
   reason: string;
   readonly record?: AnyRecord | undefined;
 }
@@ -105,6 +107,12 @@ export class RecordProcessor {
       0,
       ...Array.from(this.#actions, ({ failedAt }) => (failedAt === undefined ? 0 : this.#time.now() - failedAt)),
     );
+  }
+
+  /** For how long the oldest running attempt has neither finished nor failed, in milliseconds. */
+  get attemptMs(): number {
+    const now = this.#time.now();
+    return Math.max(0, ...Array.from(this.#actions, ({ attemptSince }) => now - (attemptSince ?? now)));
   }
 
   longestWait(assignment: readonly TopicPartition[]): LongestWait {
@@ -246,11 +254,16 @@ export class RecordProcessor {
     const wait: Wait = { since: this.#time.now(), reason, record };
     this.#actions.add(wait);
     let failures = 0;
+    const timedAction = (): Promise<unknown> => {
+      wait.attemptSince = this.#time.now();
+      return action();
+    };
     try {
-      await retry(action, {
+      await retry(timedAction, {
         isTransient: (error) =>
           (failures += 1) <= retries && !isPermanent(error) && (isTimeout?.(error) === true || isTransient(error)),
         onRetry: (error, attempt, pauseMs) => {
+          wait.attemptSince = null;
           wait.failedAt ??= this.#time.now();
           wait.reason = errorMessage(error);
           this.#reportRetry('transient failure, retrying', { error, attempt, backoffMs: pauseMs });

@@ -91,6 +91,65 @@ it('T35: `startWhen` keeps a consumer out of its group, and unhealthy, until it 
   consumers.checkHealth();
 });
 
+it('F74: a handler goes on while a commit is retried, and the last offset is committed afterwards', async () => {
+  const seen: number[] = [];
+  class Worker {
+    @KafkaHandler({ topic, onFailure: 'crash' })
+    handle({ offset }: ConsumedRecord) {
+      seen.push(offset);
+    }
+  }
+  const endOutage = cluster.onRequest('offsetCommit', { fail: 'COORDINATOR_NOT_AVAILABLE' });
+  await write(1);
+  await startApp(Worker);
+  await until(() => seen.length === 1);
+  // Longer than the retries of one commit.
+  for (let count = 2; count <= 20; count++) {
+    await write(1);
+    await cluster.advance(2000);
+    expect(seen).toEqual(range(0, count));
+  }
+  endOutage();
+  await cluster.advance(3000);
+  expect([await committed(), seen.length]).toEqual([20, 20]);
+});
+
+describe('F74: `findHangs`', () => {
+  async function startWith(handle: () => void | Promise<void>) {
+    class Worker {
+      @KafkaHandler({ topic, onFailure: 'crash', retry: { retries: Infinity } })
+      handle() {
+        return handle();
+      }
+    }
+    await write(1);
+    const consumers = (await startApp(Worker, { stallTimeoutMs: 20_000, sessionTimeoutMs: 10_000 })).get(
+      KafkaConsumers,
+    );
+    return (ms: number) => cluster.advance(ms).then(() => cluster.waitFor(consumers.findHangs()));
+  }
+
+  it('names a call that does not end, but no call that fails', async () => {
+    const call = Promise.withResolvers<void>();
+    let isFailing = true;
+    const hangsAfter = await startWith(() => (isFailing ? Promise.reject(outage) : call.promise));
+    expect(await hangsAfter(30_000)).toEqual([]);
+    isFailing = false;
+    expect(await hangsAfter(30_000)).toEqual(['a call of Worker.handle does not end']);
+    call.resolve();
+    expect(await hangsAfter(1000)).toEqual([]);
+  });
+
+  it('names a consumer that does not reach its group, unless the brokers fail', async () => {
+    cluster.onRequest('joinGroup', { dropConnection: 'before' });
+    const hangsAfter = await startWith(() => {});
+    expect(await hangsAfter(50_000)).toEqual([]);
+    expect(await hangsAfter(11_000)).toEqual(['the consumer of Worker.handle does not reach its group']);
+    cluster.onRequest('describeGroups', { dropConnection: 'before' });
+    await expect(hangsAfter(1000)).rejects.toMatchObject({ retriable: true });
+  });
+});
+
 describe('@KafkaBatch', () => {
   it('sizes its calls by time, serves the partitions in turn, and stops after one call', async () => {
     const calls: ConsumedRecord[][] = [];
