@@ -2,7 +2,7 @@
 import type { BookingProblem, ProblemCode } from '@seatlog/booking';
 import type { Clock } from '@seatlog/runtime';
 import type { FastifyRequest } from 'fastify';
-import { RetrySchedule } from './retry-schedule.ts';
+import { type RefusalCause, RetrySchedule } from './retry-schedule.ts';
 import { type Track, TRACKS } from './tracks.ts';
 
 /** Another instance can take these requests at once, or their buyer may have paid, and waits for the outcome. */
@@ -12,6 +12,11 @@ const URGENT_RETRIES = new Set<ProblemCode>([
   'RESERVATION_UNKNOWN',
   'SHUTTING_DOWN',
 ]);
+
+const CAUSES: Partial<Record<ProblemCode, RefusalCause>> = {
+  OVERLOADED: 'overload',
+  PAYMENT_RATE_LIMITED: 'rate-limit',
+};
 
 /** Each track has a schedule of its own, so that a crowd of programs does not delay a buyer on the shop's pages. */
 export class Retries {
@@ -31,7 +36,7 @@ export class Retries {
     const { status, code, retryAfterSeconds = 1 } = problem;
     // The queue already spreads the requests of its visitors, and takes one who is silent for long to have left.
     if (status !== 503 || URGENT_RETRIES.has(code) || track === TRACKS.waiting) return retryAfterSeconds;
-    return this.#scheduleOf(track).book(retryAfterSeconds, client);
+    return this.#scheduleOf(track).book(retryAfterSeconds, client, CAUSES[code] ?? 'outage');
   }
 
   #scheduleOf(track: Track): RetrySchedule {

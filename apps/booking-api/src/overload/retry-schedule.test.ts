@@ -1,6 +1,6 @@
 import { ManualClock, SeededRandom } from '@seatlog/runtime/testing';
 import { describe, expect, it } from 'vitest';
-import { MAX_RETRY_AFTER_SECONDS, RetrySchedule } from './retry-schedule.ts';
+import { MAX_RETRY_AFTER_SECONDS, type RefusalCause, RetrySchedule } from './retry-schedule.ts';
 
 const STEP_MS = 100;
 const PATIENCE_MS = 60_000;
@@ -25,9 +25,20 @@ interface Crowd {
   readonly habitOf?: (id: number) => Habit;
   /** The orders per second that the provider or a store takes at a time. */
   readonly limitAt?: (ms: number) => number;
+  /** Why a request is refused at that limit. */
+  readonly cause?: RefusalCause;
+  /** The share of its speed that the process has at a time. */
+  readonly speedAt?: (ms: number) => number;
+  /** Whether the process has served nobody before. */
+  readonly isCold?: boolean;
   /** How many instances a proxy tries with a request that is refused. */
   readonly proxyAttempts?: number;
   readonly hasSchedule?: boolean;
+}
+
+function warmUp(clock: ManualClock, schedules: readonly RetrySchedule[], { isCold }: Partial<Crowd> = {}) {
+  if (isCold) return;
+  for (let second = 0; second < 20; second += 1, clock.advance(1000)) for (const each of schedules) each.countServed();
 }
 
 /** Each step first pays for refusing all its requests, and serves as many of them as the rest of its time allows. */
@@ -35,6 +46,7 @@ function sell(crowd: Crowd) {
   const { buyers, seconds, seats = Infinity, apis = 1, proxyAttempts = 1, hasSchedule = true } = crowd;
   const [clock, random] = [new ManualClock(), new SeededRandom(1)];
   const schedules = Array.from({ length: apis }, () => new RetrySchedule(clock));
+  warmUp(clock, schedules, crowd);
   const anyApi = () => schedules[random.uint32() % apis] as RetrySchedule;
   const steps: Buyer[][] = [];
   const send = (buyer: Buyer, at: number) => (steps[Math.ceil(at / STEP_MS)] ??= []).push(buyer);
@@ -44,9 +56,10 @@ function sell(crowd: Crowd) {
   }
   const result = { sold: 0, failed: 0, refusals: 0, longestWait: 0, soldAt: [] as number[] };
   const bookings = hasSchedule ? proxyAttempts : 0;
-  const refuse = (buyer: Buyer, now: number) => {
+  const refuse = (buyer: Buyer, now: number, cause?: RefusalCause) => {
     let wait = 1;
-    for (let attempt = 0; attempt < bookings; attempt += 1) wait = anyApi().book(1, `key-${buyer.id}-${buyer.tries}`);
+    for (let attempt = 0; attempt < bookings; attempt += 1)
+      wait = anyApi().book(1, `key-${buyer.id}-${buyer.tries}`, cause);
     result.refusals += 1;
     if (buyer.habit === 'leaves') return;
     if (buyer.habit === 'follows') result.longestWait = Math.max(result.longestWait, wait);
@@ -61,12 +74,12 @@ function sell(crowd: Crowd) {
     let leftOrders = ((crowd.limitAt?.(now) ?? Infinity) * STEP_MS) / 1000;
     for (const { buyer } of requests.sort((a, b) => a.rank - b.rank)) {
       if (leftMs <= 0 || leftOrders < 1) {
-        refuse(buyer, now);
+        refuse(buyer, now, leftOrders < 1 ? crowd.cause : 'overload');
         continue;
       }
       const isFree = random.fraction() >= result.sold / seats;
       anyApi().countServed(!isFree);
-      leftMs -= (isFree ? COST_MS.order : COST_MS.taken) - COST_MS.refusal;
+      leftMs -= (isFree ? COST_MS.order : COST_MS.taken) / (crowd.speedAt?.(now) ?? 1) - COST_MS.refusal;
       if (isFree) {
         leftOrders -= 1;
         result.sold = result.soldAt.push(now / 1000);
@@ -105,8 +118,26 @@ describe('F75: a crowd that comes back', () => {
     expect(failed).toBeGreaterThan(SPIKE.buyers / 2);
   });
 
-  it("follows the provider's limit, and uses all of it", () => {
-    const { rate, refusals } = sell({ buyers: 1500, seconds: 3, limitAt: () => 50 });
+  it('is served as fast by a process that has just started', () => {
+    const { sold, failed } = sell({ ...SPIKE, isCold: true });
+    expect([sold > 0.99 * SPIKE.seats, failed]).toEqual([true, 0]);
+    expect(sell({ ...FIVE_TIMES, isCold: true }).rate).toBeGreaterThan(0.85 * CAPACITY);
+  });
+
+  it('does not leave a restarted process idle after its slow first seconds', () => {
+    const { lastSoldAt } = sell({ buyers: 2000, seconds: 10, isCold: true, speedAt: (ms) => (ms < 10_000 ? 0.1 : 1) });
+    expect(lastSoldAt).toBeLessThan(10 + 2000 / CAPACITY + 3);
+  });
+
+  it('returns as fast as the shop serves after an outage', () => {
+    const limitAt = (ms: number) => (ms > 1000 && ms < 21_000 ? 0 : Infinity);
+    const { failed, lastSoldAt } = sell({ buyers: 3000, seconds: 20, limitAt, cause: 'outage' });
+    expect(failed).toBe(0);
+    expect(lastSoldAt).toBeLessThan(21 + 3000 / CAPACITY + 3);
+  });
+
+  it.each([false, true])("follows the provider's limit, and uses all of it (cold: %s)", (isCold) => {
+    const { rate, refusals } = sell({ buyers: 1500, seconds: 3, limitAt: () => 50, cause: 'rate-limit', isCold });
     expect(rate).toBeGreaterThan(0.9 * 50);
     expect(refusals).toBeLessThan(2 * 1500);
   });
@@ -138,6 +169,7 @@ describe('the schedule', () => {
   function overloaded(seconds: number) {
     const clock = new ManualClock();
     const schedule = new RetrySchedule(clock);
+    warmUp(clock, [schedule]);
     const serve = (count: number) => Array.from({ length: count }, () => schedule.countServed());
     const book = (count: number, client?: string) => Array.from({ length: count }, () => schedule.book(1, client));
     for (let second = 0; second < seconds; second += 1) {
@@ -159,6 +191,16 @@ describe('the schedule', () => {
     const { serve, book } = overloaded(10);
     serve(400);
     expect(book(1)).toEqual([1]);
+  });
+
+  it('does not take the responses to invalid requests during an outage for the rate of the shop', () => {
+    const { clock, schedule, serve } = overloaded(0);
+    const waits = Array.from({ length: 20 }, () => {
+      clock.advance(1000);
+      serve(2);
+      return Array.from({ length: 500 }, () => schedule.book(2, undefined, 'outage'));
+    });
+    expect(Math.max(...waits.flat())).toBe(2);
   });
 
   it('names the same moment to a client that returns early', () => {

@@ -21,14 +21,25 @@ const OVERBOOKING = 1.25;
 const CONFLICT_WEIGHT = 0.5;
 /** The rate is that of the best of the latest seconds in which the process has served anybody. */
 const MEASURED_SECONDS = 5;
-/** The least room in a second. During an outage, the measured rate may only be that of the few buyers before it. */
-const MIN_ROOM = { serving: 20, outage: 200 };
+/**
+ * The least room in a second. A booking cannot be moved forward, so a rate that is too low leaves the shop idle later. While
+ * the rate is unknown, the room is therefore about the most that a process serves.
+ */
+const MIN_ROOM = { measured: 20, unknown: 700 };
+/**
+ * The rate is unknown until the process has served in this many seconds since its start or since an outage. Before that, it is
+ * the rate of cold code and new connections, or of the few buyers before the outage.
+ */
+const WARM_UP_SECONDS = 15;
 /** The schedule reaches this many seconds ahead for each second of the overload, so a short one causes only short waits. */
 const REACH_PER_SECOND = 3;
 /** After this long without a refusal, the overload is over. Whoever is still booked either fits in, or does not come. */
 const CALM_SECONDS = 2;
 /** A proxy tries up to three instances with one request. More repeats are probably other clients with the same name. */
 const REPEATS_PER_SECOND = 3;
+
+/** The process is busy, the payment provider has a rate limit, or a part of the shop has failed. */
+export type RefusalCause = 'overload' | 'rate-limit' | 'outage';
 
 interface Booking {
   readonly madeIn: number;
@@ -45,6 +56,9 @@ export class RetrySchedule {
   /** By the checksum of the client's name, which can be long. */
   readonly #bookings = new Map<number, Booking>();
   #overload = { firstSecond: 0, lastSecond: -Infinity };
+  #coldSeconds = WARM_UP_SECONDS;
+  /** The refusals for an outage in the latest second that had any. */
+  #failed = { second: -Infinity, count: 0 };
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock;
@@ -58,6 +72,7 @@ export class RetrySchedule {
     if (latest?.second === second) latest.count += weight;
     else {
       this.#served = [...this.#served.slice(-MEASURED_SECONDS), { second, count: weight }];
+      this.#coldSeconds = Math.max(this.#coldSeconds - 1, 0);
       this.#forgetPast(second);
     }
   }
@@ -66,10 +81,11 @@ export class RetrySchedule {
    * Returns the seconds after which a refused client should return, which are at least `minSeconds`. `client` names the
    * client, if possible. One that returns early keeps its moment, so it cannot fill the schedule by ignoring the header.
    */
-  book(minSeconds: number, client?: string): number {
+  book(minSeconds: number, client?: string, cause: RefusalCause = 'overload'): number {
     const now = this.#second();
     const earliest = now + minSeconds;
     this.#forgetPast(now);
+    this.#noteOutage(now, cause);
     if (now > this.#overload.lastSecond) this.#overload.firstSecond = now;
     this.#overload.lastSecond = Math.max(this.#overload.lastSecond, earliest - 1 + CALM_SECONDS);
 
@@ -79,15 +95,14 @@ export class RetrySchedule {
       booked.repeats += 1;
       return Math.max(booked.dueIn, earliest) - now;
     }
-    const dueIn = this.#findRoom(now, earliest);
+    const dueIn = this.#findRoom(now, earliest, this.#roomPerSecond(cause));
     this.#due.getOrInsert(dueIn, []).push(checksum);
     if (checksum !== null && booked === undefined) this.#bookings.set(checksum, { madeIn: now, dueIn, repeats: 0 });
     return dueIn - now;
   }
 
   /** Returns the first second with room, or else the emptiest one within reach. */
-  #findRoom(now: number, earliest: number): number {
-    const room = this.#roomPerSecond(now);
+  #findRoom(now: number, earliest: number, room: number): number {
     const reach = REACH_PER_SECOND * (now - this.#overload.firstSecond + 1);
     const latest = Math.min(earliest - 1 + reach, now + MAX_RETRY_AFTER_SECONDS);
     let emptiest = { second: earliest, count: Infinity };
@@ -99,10 +114,20 @@ export class RetrySchedule {
     return emptiest.second;
   }
 
-  #roomPerSecond(now: number): number {
-    const isServing = now - (this.#served.at(-1)?.second ?? -Infinity) <= 1;
+  /** Invalid requests get their responses in an outage too, so it suffices that more requests fail than are served. */
+  #noteOutage(now: number, cause: RefusalCause): void {
+    if (this.#failed.second !== now) this.#failed = { second: now, count: 0 };
+    if (cause === 'outage') this.#failed.count += 1;
+    let served = 0;
+    for (const { second, count } of this.#served) if (now - second <= 1) served += count;
+    if (served === 0 || this.#failed.count > served) this.#coldSeconds = WARM_UP_SECONDS;
+  }
+
+  #roomPerSecond(cause: RefusalCause): number {
     const rate = Math.max(0, ...this.#served.map(({ count }) => count));
-    return Math.max(OVERBOOKING * rate, isServing ? MIN_ROOM.serving : MIN_ROOM.outage);
+    // A rate limit is the same for a cold process.
+    const isKnown = this.#coldSeconds === 0 || (cause === 'rate-limit' && this.#coldSeconds < WARM_UP_SECONDS);
+    return Math.max(OVERBOOKING * rate, isKnown ? MIN_ROOM.measured : MIN_ROOM.unknown);
   }
 
   #forgetPast(now: number): void {
