@@ -35,6 +35,7 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
     this.#loop.watch(this.outbox.progress);
     this.#loop.start({
       name: 'outbox',
+      isVital: true,
       run: async () => {
         if (await this.outbox.isEmpty()) return 'idle';
         const { claimed, isFull } = await this.outbox.relayBatch();

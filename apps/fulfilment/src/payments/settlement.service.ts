@@ -86,6 +86,7 @@ export class SettlementService implements OnApplicationBootstrap, OnModuleDestro
   onApplicationBootstrap(): void {
     this.#loop.start({
       name: 'payments',
+      isVital: true,
       run: async (signal, round) => {
         await this.#save();
         await this.#renew();

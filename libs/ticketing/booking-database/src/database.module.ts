@@ -5,6 +5,7 @@ import { CancellationRepository } from './cancellations/cancellation-repository.
 import { CatalogueRepository } from './catalogue/catalogue-repository.ts';
 import { checkDatabaseAtStart } from './connection/check-database.ts';
 import { type BookingDatabase, type DatabaseOptions, openDatabase } from './connection/database.ts';
+import { isRunningLongStatement } from './connection/discard-on-timeout-pool.ts';
 import { openGatedDatabase } from './connection/schema-gate.ts';
 import { DeadLetterRepository } from './dead-letters/dead-letter-repository.ts';
 import { DiskRepository } from './health/disk-repository.ts';
@@ -91,6 +92,7 @@ Module({
         stopping: AbortController,
         health: HealthRegistry,
       ) => {
+        health.registerOutsideWait(isRunningLongStatement);
         health.registerStore('PostgreSQL', () => reachPrimary(configuration.DATABASE_URL, applicationName));
         await checkDatabaseAtStart(configuration.DATABASE_URL, stopping.signal, (error) =>
           logger.warn({ error }, 'database is unavailable'),

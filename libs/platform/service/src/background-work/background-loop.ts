@@ -20,6 +20,8 @@ const MAX_WAIT_MS = 5000;
 /** The first backoff, unless the task's usual pause is shorter. */
 const RETRY_MS = 1000;
 const MAX_RETRY_MS = 5 * 60_000;
+/** A round of a vital task hangs if it has not ended after this long. */
+const HANG_MS = 2 * 60_000;
 
 /** What a round can report besides its end. A round that ends without an error counts as progress. */
 export interface Round extends Pick<Progress, 'advance'> {
@@ -47,6 +49,11 @@ export interface BackgroundTask {
   readonly maxRetryMs?: number;
   /** The task has stalled if its rounds fail, wait or hang for this long. Default: one minute. */
   readonly stallMs?: number;
+  /**
+   * The process fails its liveness probe if a round hangs. Set it only if the rounds wait for nothing but the stores and the
+   * brokers, because the probe knows of no other server.
+   */
+  readonly isVital?: boolean;
   /** Is not called for a round that fails because the loop stops. */
   readonly onError: (error: unknown) => void;
 }
@@ -65,6 +72,16 @@ export class BackgroundLoop {
   readonly #sources: ProgressSource[] = [];
   /** How many rounds in a row each task has been idle since the last wake-up. */
   readonly #idleRounds = new Map<BackgroundTask, number>();
+  /** The start of each vital task's current round. */
+  readonly #vitalRounds = new Map<BackgroundTask, number>();
+
+  /** Describes the vital tasks of all running loops whose round hangs. */
+  static get hangs(): readonly string[] {
+    return [...running]
+      .flatMap((loop) => [...loop.#vitalRounds])
+      .filter(([, startedAt]) => performance.now() - startedAt >= HANG_MS)
+      .map(([{ name }]) => `the round of ${name} does not end`);
+  }
 
   /** The tasks of all running loops, and what those loops watch. */
   static get sources(): readonly ProgressSource[] {
@@ -115,12 +132,15 @@ export class BackgroundLoop {
       const wakeUp = new AbortController();
       this.#wakeUps.set(task, wakeUp);
       try {
+        if (task.isVital === true) this.#vitalRounds.set(task, performance.now());
         const pauseMs = await this.#runRound(task, progress);
+        this.#vitalRounds.delete(task);
         failures = 0;
         const minPauseMs = Math.min(pauseMs, task.minPauseMs ?? 0);
         await pause(minPauseMs, signal);
         await pause(pauseMs - minPauseMs, wakeUp.signal);
       } catch (error) {
+        this.#vitalRounds.delete(task);
         this.#idleRounds.delete(task);
         const { pauseMs, maxRetryMs = Math.min(Math.max(pauseMs, RETRY_MS), MAX_RETRY_MS) } = task;
         const retryMs = backoffMs(failures++, Math.min(pauseMs || RETRY_MS, RETRY_MS), maxRetryMs);

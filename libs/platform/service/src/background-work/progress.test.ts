@@ -81,7 +81,13 @@ it('T20: a consumer is reported once its work has waited for a minute', async ()
   const health = new HealthRegistry();
   const progress = () =>
     [59_999, 60_000].map((waitingMs, index) => ({ groupId: `g${index}`, waitingMs, reason: 'no' }));
-  health.registerConsumers({ checkHealth() {}, enableHandOver() {}, startWhen() {}, progress });
+  health.registerConsumers({
+    checkHealth() {},
+    enableHandOver() {},
+    startWhen() {},
+    findHangs: async () => [],
+    progress,
+  });
   expect(health.stalls().filter(({ name }) => name.startsWith('consumer'))).toEqual([
     { name: 'consumer g1', sinceMs: 60_000, reason: 'no' },
   ]);

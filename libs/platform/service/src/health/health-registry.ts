@@ -1,12 +1,13 @@
 /**
- * Liveness and readiness of a process. Liveness depends on nothing external, because a restart does not help if the
- * database is down. Readiness runs all registered checks in parallel, each with a deadline, and fails as soon as
+ * Liveness and readiness of a process. Liveness fails only for work that hangs while nothing outside is to
+ * blame. Readiness runs all registered checks in parallel, each with a deadline, and fails as soon as
  * draining starts. It also lists the loops and consumers that have stalled, but does not fail for them: a service whose
  * background work is stuck can still serve tickets and the door (T20).
  */
 import { errorMessage, withTimeout } from '@seatlog/runtime';
 import { BackgroundLoop } from '../background-work/background-loop.ts';
 import { type ProgressSource, type Stall, STALL_MS, toReason } from '../background-work/progress.ts';
+import { Liveness } from './liveness.ts';
 import { placeOf, type RecordPlace } from './unprocessed-records.ts';
 
 type HealthCheck = () => void | Promise<void>;
@@ -28,6 +29,7 @@ interface Consumers {
   checkHealth(): void;
   enableHandOver(checkStores: () => Promise<void>): void;
   startWhen(isAllowed: () => boolean): void;
+  findHangs(): Promise<readonly string[]>;
   progress(): readonly {
     readonly groupId: string | null;
     readonly waitingMs: number;
@@ -36,6 +38,7 @@ interface Consumers {
   }[];
 }
 
+const CONSUMER_CHECK = 'consumer';
 const DEFAULT_DEADLINE_MS = 1000;
 const STORE_DEADLINE_MS = 5000;
 
@@ -43,6 +46,11 @@ export class HealthRegistry {
   readonly #checks = new Map<string, { readonly check: HealthCheck; readonly deadlineMs: number }>();
   readonly #stores = new Map<string, HealthCheck>();
   readonly #preconditions: (() => string | null)[] = [];
+  readonly #outsideWaits: (() => boolean)[] = [];
+  readonly #liveness = new Liveness({
+    findHangs: async () => [...BackgroundLoop.hangs, ...((await this.#consumers?.findHangs()) ?? [])],
+    waitsOutside: () => this.#waitsOutside(),
+  });
   #consumers: Consumers | null = null;
   #isDraining = false;
 
@@ -69,12 +77,17 @@ export class HealthRegistry {
     this.#stores.set(name, check);
   }
 
+  /** Adds a wait for another server that passes all checks, such as a long statement. The process is live during it. */
+  registerOutsideWait(isWaiting: () => boolean): void {
+    this.#outsideWaits.push(isWaiting);
+  }
+
   /**
    * Adds the readiness check of the consumers, and watches their progress. One that waits while a store is unreachable hands
    * its partitions to another process.
    */
   registerConsumers(consumers: Consumers): void {
-    this.register('consumer', () => consumers.checkHealth());
+    this.register(CONSUMER_CHECK, () => consumers.checkHealth());
     consumers.enableHandOver(() => this.#checkStores());
     consumers.startWhen(() => this.#preconditions.every((findProblem) => findProblem() === null));
     this.#consumers = consumers;
@@ -104,8 +117,15 @@ export class HealthRegistry {
     return this.#isDraining;
   }
 
+  /** Updates the result of `live`, which sends no request itself. */
+  checkLiveness(): Promise<void> {
+    return this.#liveness.check();
+  }
+
   live(): HealthReport {
-    return { status: 'ok', checks: {} };
+    const detail = this.#isDraining ? null : this.#liveness.problem;
+    if (detail === null) return { status: 'ok', checks: {} };
+    return { status: 'unavailable', checks: { progress: { status: 'down', detail } } };
   }
 
   async ready(): Promise<HealthReport> {
@@ -116,6 +136,15 @@ export class HealthRegistry {
     const status = this.#isDraining ? 'draining' : isUp ? 'ok' : 'unavailable';
     const stalled = this.stalls();
     return { status, checks: Object.fromEntries(entries), ...(stalled.length > 0 && { stalled }) };
+  }
+
+  async #waitsOutside(): Promise<boolean> {
+    if (this.#outsideWaits.some((isWaiting) => isWaiting())) return true;
+    // A consumer that hangs fails its own readiness check.
+    const checks = [...this.#checks].flatMap(([name, entry]) => (name === CONSUMER_CHECK ? [] : entry));
+    const stores = { check: () => this.#checkStores(), deadlineMs: STORE_DEADLINE_MS };
+    const results = await Promise.all([...checks, stores].map(runCheck));
+    return results.some(({ status }) => status === 'down');
   }
 
   async #checkStores(): Promise<void> {

@@ -16,6 +16,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { fastify, type FastifyInstance, type FastifyReply } from 'fastify';
 import type { ServiceConfiguration } from '../configuration/environment-fields.ts';
 import { type HealthReport, HealthRegistry } from '../health/health-registry.ts';
+import { LIVENESS_CHECK_MS } from '../health/liveness.ts';
 import type { Logger } from '../logging/logger.ts';
 import { addLabelledGauge, createMetrics, Registry } from '../metrics/metrics.ts';
 import { metricsOfPeers } from '../metrics/peer-metrics.ts';
@@ -51,6 +52,7 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
   readonly #shutdown: Shutdown;
   readonly #tracing: Tracing | null;
   #server: FastifyInstance | null = null;
+  #livenessTimer: NodeJS.Timeout | undefined;
 
   constructor(
     adapterHost: HttpAdapterHost,
@@ -88,6 +90,7 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
   }
 
   async onModuleInit(): Promise<void> {
+    this.#livenessTimer = setInterval(() => void this.#checkLiveness(), LIVENESS_CHECK_MS).unref();
     // Standalone applications have no adapter.
     const adapter = this.#adapterHost.httpAdapter as HttpAdapterHost['httpAdapter'] | undefined;
     if (adapter?.getType() === 'fastify') {
@@ -101,6 +104,7 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
   }
 
   onModuleDestroy(): Promise<void> {
+    clearInterval(this.#livenessTimer);
     return this.#shutdown.step('readiness', 100, () => this.#operations.health.startDraining());
   }
 
@@ -111,6 +115,13 @@ export class OperationsModule implements OnModuleInit, OnModuleDestroy, OnApplic
     this.#logger.info({ exitCode: process.exitCode ?? 0 }, 'shut down');
     // After a signal, Nest would exit with 0 even if a step has failed.
     if (signal !== undefined) process.exit();
+  }
+
+  async #checkLiveness(): Promise<void> {
+    const { health } = this.#operations;
+    await health.checkLiveness();
+    const { status, checks } = health.live();
+    if (status !== 'ok') this.#logger.error({ checks }, 'work hangs without an outside cause, restart this process');
   }
 
   /** Adds the routes to the server itself, so that guards, pipes and filters of the application cannot affect them. */

@@ -13,6 +13,14 @@ import { CLIENT_GRACE_MS, ownTimeoutMs } from './statement-timeout.ts';
 /** The same message as that of `pg`. */
 export const READ_TIMEOUT = 'Query read timeout';
 
+const LONG_STATEMENT_MS = 1000;
+/** The start of each statement that this process is running. */
+const running = new Map<DiscardOnTimeoutClient, number>();
+
+export function isRunningLongStatement(): boolean {
+  return running.values().some((startedAt) => performance.now() - startedAt >= LONG_STATEMENT_MS);
+}
+
 export class DiscardOnTimeoutPool implements PostgresPool {
   readonly #pool: pg.Pool;
   readonly #timeoutMs: number;
@@ -87,6 +95,7 @@ class DiscardOnTimeoutClient implements PostgresPoolClient {
     if (this.#hasTimedOut) throw new Error('Connection terminated: a statement has timed out on it');
     const name = this.#prepared.nameOf(sql, parameters.length);
     const startedAt = performance.now();
+    running.set(this, startedAt);
     try {
       const config = { text: sql, values: [...parameters], ...(name !== undefined && { name }) };
       const query = () => this.#connection.query<R & pg.QueryResultRow>(config) as Promise<PostgresQueryResult<R>>;
@@ -97,6 +106,7 @@ class DiscardOnTimeoutClient implements PostgresPoolClient {
       this.#isOutdated ||= isOutdatedStatement(error);
       throw error;
     } finally {
+      running.delete(this);
       if (name !== undefined) this.#prepared.addTime(performance.now() - startedAt);
     }
   }
