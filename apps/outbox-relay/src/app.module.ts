@@ -15,8 +15,7 @@ import { OutboxModule } from './outbox.module.ts';
     KafkaModule.forRootAsync({
       inject: [SERVICE_NAME, CONFIGURATION],
       useFactory: (clientId: string, configuration: Configuration) => {
-        // Together shorter than the lease. Otherwise a message could still be in flight when its claim expires, and a
-        // second relay could send it too.
+        // Together shorter than `LEASE_MS`.
         const maxBlockMs = Math.floor(configuration.LEASE_MS * 0.1);
         const deliveryTimeoutMs = Math.floor(configuration.LEASE_MS * 0.8);
         const producer = { maxBlockMs, deliveryTimeoutMs, requestTimeoutMs: Math.ceil(deliveryTimeoutMs / 2) };

@@ -16,7 +16,7 @@ export const configurationSchema = z.object({
   LEASE_MS: field
     .duration({ min: 1000 })
     .default(30_000)
-    .describe('How long a claim is valid, which must be longer than publishing can take.'),
+    .describe('Maximum time for publishing a message, and for which a claim is valid without a renewal.'),
   METADATA_MAX_AGE_MS: field
     .duration()
     .default(5000)

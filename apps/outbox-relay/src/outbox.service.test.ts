@@ -4,7 +4,7 @@ import { Test } from '@nestjs/testing';
 import { type OutboxMessage, OutboxRepository, StuckWorkRepository } from '@seatlog/booking-database';
 import { created, databaseFixture, orderOf, snapshotOf, until } from '@seatlog/booking-database/testing';
 import { addFailingItemsGauge } from '@seatlog/booking-database/nest';
-import { createClient } from '@seatlog/kafka-client';
+import { createClient, KafkaClientError } from '@seatlog/kafka-client';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { createTestCluster } from '@seatlog/kafka-testkit';
 import { PositionRepository, RestoreWatch } from '@seatlog/recovery';
@@ -84,7 +84,11 @@ describe('relay batch', () => {
   it('T6: does not start a key again that is still in flight when its lease has expired', async () => {
     const acknowledgement = Promise.withResolvers<object>();
     const send = vi.fn().mockReturnValueOnce(acknowledgement.promise).mockResolvedValue({});
-    const outbox = { claimOutbox: async () => [message(1, 'a'), message(2, 'a')], deleteFromOutbox: vi.fn() };
+    const outbox = {
+      claimOutbox: async () => [message(1, 'a'), message(2, 'a')],
+      deleteFromOutbox: vi.fn(),
+      renewOutboxClaims: vi.fn(),
+    };
     const service = new OutboxService(
       outbox as never,
       watch as never,
@@ -99,6 +103,60 @@ describe('relay batch', () => {
     await service.finish();
     expect(send.mock.calls.map(([{ headers }]) => headers['message-id'])).toEqual(['message-1', 'message-2']);
     expect(outbox.deleteFromOutbox.mock.calls).toEqual([[expect.any(String), [1, 2]]]);
+  });
+
+  function relayWith(send: () => Promise<object>, claimOutbox: (options: { leaseMs: number }) => Promise<object[]>) {
+    const outbox = { claimOutbox, deleteFromOutbox: vi.fn(), postponeOutbox: vi.fn(), renewOutboxClaims: vi.fn() };
+    const service = new OutboxService(
+      outbox as never,
+      watch as never,
+      { send } as never,
+      new OutboxMetrics(new Registry(), outbox as never),
+      { BATCH_MAX_MESSAGES: 10, LEASE_MS: 30_000 },
+      createLogger({ service: 'test', level: 'silent' }),
+    );
+    return { ...outbox, service };
+  }
+
+  it('F74: claims for five seconds, and renews the claim while its message is in flight', async () => {
+    using now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const claim = vi
+      .fn()
+      .mockResolvedValueOnce([message(1, 'a')])
+      .mockResolvedValue([]);
+    const { service, renewOutboxClaims } = relayWith(() => new Promise(() => {}), claim);
+    for (const time of [0, 1000, 2000, 3000, 4000]) {
+      now.mockReturnValue(time);
+      await service.relayBatch();
+    }
+    expect(claim.mock.calls[0]).toMatchObject([{ leaseMs: 5000 }]);
+    const renewal = [expect.any(String), [1], 5000];
+    expect(renewOutboxClaims.mock.calls).toEqual([renewal, renewal]);
+  });
+
+  it('T16: claims for longer on a slow database, up to LEASE_MS', async () => {
+    using now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const [durations, leases] = [[2000, 9000, 10, 10], [] as number[]];
+    const { service } = relayWith(
+      async () => ({}),
+      async ({ leaseMs }) => {
+        now.mockReturnValue(performance.now() + (durations[leases.push(leaseMs) - 1] ?? 0));
+        return [message(leases.length, 'a')];
+      },
+    );
+    while (leases.length < durations.length) await service.relayBatch();
+    expect(leases).toEqual([5000, 12_000, 30_000, 5000]);
+  });
+
+  it('F74: retries within a second, however long the brokers have been away', async () => {
+    const outage = new KafkaClientError('DELIVERY_TIMEOUT', 'no broker', { retriable: true, hint: '' });
+    const { service, postponeOutbox } = relayWith(
+      () => Promise.reject(outage),
+      async () => [message(1, 'a', { attempts: 30 })],
+    );
+    await service.relayBatch();
+    await service.finish();
+    expect(postponeOutbox.mock.calls).toMatchObject([[expect.any(String), [{ delayMs: 1000 }]]]);
   });
 
   it('increases the delay with each attempt, up to a limit', async () => {

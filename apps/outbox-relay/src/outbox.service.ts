@@ -13,6 +13,13 @@ import { OutboxMetrics } from './outbox-metrics.ts';
 
 const FIRST_DELAY_MS = 200;
 export const MAX_DELAY_MS = 10_000;
+/** The messages of an outage wait this long after its end (F74). */
+const MAX_OUTAGE_DELAY_MS = 1000;
+/**
+ * The messages of a dead relay wait for its lease. The lease is short, and is renewed while they are in flight. On a slow
+ * database it lasts several batches, up to `LEASE_MS`, because two relays would otherwise take each other's messages.
+ */
+const LEASE = { minMs: 5000, batches: 6, renewals: 3 };
 /** A key that takes longer stays in flight, and a later batch stores its outcome. */
 const BATCH_WAIT_MS = 200;
 /** No more messages of a topic are claimed while this many batches of it are in flight. */
@@ -29,6 +36,8 @@ interface Publication {
   readonly topic: string;
   readonly messages: readonly OutboxMessage[];
   readonly done: Promise<void>;
+  /** When its claim is to be renewed, by `performance.now()`. */
+  renewAt: number;
   /** Set when it has ended. */
   outcome?: Outcome;
 }
@@ -50,6 +59,8 @@ export class OutboxService {
   /** At the latest claim. Undefined before the first one. */
   #replayId: string | null | undefined;
   #hasSeenAppendTime = false;
+  /** How long the latest batch with messages has taken. */
+  #batchMs = 0;
 
   constructor(
     private readonly outbox: OutboxRepository,
@@ -88,14 +99,21 @@ export class OutboxService {
   }
 
   async #relay(limit: number): Promise<number> {
+    const startedAt = performance.now();
+    const leaseMs = Math.min(
+      Math.max(LEASE.minMs, Math.ceil(LEASE.batches * this.#batchMs)),
+      this.configuration.LEASE_MS,
+    );
+    const renewAt = startedAt + leaseMs / LEASE.renewals;
     await this.#storeOutcomes();
+    await this.#renewClaims(leaseMs, renewAt);
     const { stored, evidence } = await this.watch.check();
     // A restored database gives the ids of the messages in flight to other messages.
     if (stored.replayId !== this.#replayId) this.#inFlight.clear();
     const messages = await this.outbox.claimOutbox({
       claimant: this.#claimant,
       limit,
-      leaseMs: this.configuration.LEASE_MS,
+      leaseMs,
       exceptTopics: this.#congestedTopics(),
       seen: Math.max(evidence.publishedAt ?? 0, stored.publishedUntil ?? 0),
     });
@@ -104,11 +122,21 @@ export class OutboxService {
     const started: Promise<void>[] = [];
     for (const [key, sameKey] of Map.groupBy(messages, ({ topic, recordKey }) => `${topic} ${recordKey}`)) {
       // A key that has outlasted its lease is claimed again, and must not overtake itself.
-      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey));
+      if (!this.#inFlight.has(key)) started.push(this.#start(key, sameKey, renewAt));
     }
     await withTimeout(BATCH_WAIT_MS, () => Promise.all(started)).catch(() => {});
     await this.#storeOutcomes();
+    this.#batchMs = performance.now() - startedAt;
     return messages.length;
+  }
+
+  async #renewClaims(leaseMs: number, renewAt: number): Promise<void> {
+    const now = performance.now();
+    const due = [...this.#inFlight.values()].filter((publication) => publication.renewAt <= now);
+    if (due.length === 0) return;
+    const ids = due.flatMap(({ messages }) => messages.map(({ id }) => id));
+    await this.outbox.renewOutboxClaims(this.#claimant, ids, leaseMs);
+    for (const publication of due) publication.renewAt = renewAt;
   }
 
   #congestedTopics(): string[] {
@@ -118,9 +146,9 @@ export class OutboxService {
       .map(([topic]) => topic);
   }
 
-  #start(key: string, messages: readonly OutboxMessage[]): Promise<void> {
+  #start(key: string, messages: readonly OutboxMessage[], renewAt: number): Promise<void> {
     const done = this.#publishInOrder(messages).then((outcome) => void (publication.outcome = outcome));
-    const publication: Publication = { topic: messages[0]?.topic ?? '', messages, done };
+    const publication: Publication = { topic: messages[0]?.topic ?? '', messages, done, renewAt };
     this.#inFlight.set(key, publication);
     return done;
   }
@@ -146,9 +174,11 @@ export class OutboxService {
           'cannot publish message, retrying later',
         );
         const error = toReason(`topic ${topic}: ${errorMessage(cause)}`);
-        const delayMs = backoffMs(attempts, FIRST_DELAY_MS, MAX_DELAY_MS);
+        const code = codeOf(cause);
+        const isOutage = cause instanceof KafkaClientError && cause.retriable && code !== 'UNKNOWN_TOPIC_OR_PARTITION';
+        const delayMs = backoffMs(attempts, FIRST_DELAY_MS, isOutage ? MAX_OUTAGE_DELAY_MS : MAX_DELAY_MS);
         this.progress.fail(error, delayMs);
-        return { published: index, failure: { error, code: codeOf(cause), delayMs } };
+        return { published: index, failure: { error, code, delayMs } };
       }
     }
     return { published: sameKey.length };

@@ -6,6 +6,7 @@ import {
   isOutboxEmpty,
   outboxBacklog,
   postponeOutbox,
+  renewOutboxClaims,
   unexplainedBacklog,
 } from './outbox.ts';
 
@@ -13,6 +14,7 @@ import {
 export class OutboxRepository extends repositoryOf({
   allowForAppendTime,
   claimOutbox,
+  renewOutboxClaims,
   deleteFromOutbox,
   postponeOutbox,
   isOutboxEmpty,

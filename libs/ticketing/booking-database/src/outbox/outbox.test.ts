@@ -11,6 +11,7 @@ import {
   isOutboxEmpty,
   outboxBacklog,
   postponeOutbox,
+  renewOutboxClaims,
   type OutboxMessage,
 } from './outbox.ts';
 
@@ -35,6 +36,15 @@ describe('outbox', () => {
     await put(fixture.database, 'a');
     await claim('crashed', 1, LEASE_MS + 600_000);
     expect([keys(await claim('second')), keys(await claim('third'))]).toEqual([['a'], []]);
+  });
+
+  it('F74: keeps a renewed claim from other relays, and renews no claim of another relay', async () => {
+    await put(fixture.database, 'a', 'b');
+    const claimed = await claim('first', 2, -1);
+    await renewOutboxClaims(fixture.database, 'first', ids(claimed.slice(0, 1)), LEASE_MS);
+    expect(keys(await claim('second', 2, -1))).toEqual(['b']);
+    await renewOutboxClaims(fixture.database, 'first', ids(claimed), LEASE_MS);
+    expect(keys(await claim('third'))).toEqual(['b']);
   });
 
   it('claims only a few large messages at a time', async () => {

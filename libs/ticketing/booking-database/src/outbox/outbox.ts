@@ -103,7 +103,7 @@ export interface ClaimOptions {
   /** Unique name of the relay instance. */
   readonly claimant: string;
   readonly limit: number;
-  /** Must be longer than publishing can take. */
+  /** The relay must renew a claim whose messages take longer. */
   readonly leaseMs: number;
   readonly exceptTopics?: readonly string[];
   /**
@@ -226,6 +226,21 @@ export async function allowForAppendTime(database: BookingDatabase, marginMs: nu
     .set('append_margin_ms', marginMs)
     .set('published_until', (eb) => eb('published_until', '+', marginMs))
     .where('append_margin_ms', '<', marginMs)
+    .execute();
+}
+
+/** Extends the claims on messages that are still in flight, unless another relay has taken them. */
+export async function renewOutboxClaims(
+  database: BookingDatabase,
+  claimant: string,
+  ids: readonly number[],
+  leaseMs: number,
+): Promise<void> {
+  await database
+    .updateTable('outbox')
+    .set('claimed_until', fromNow(leaseMs))
+    .where('id', '=', anyOf(ids))
+    .where('claimed_by', '=', claimant)
     .execute();
 }
 
