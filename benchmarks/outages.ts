@@ -10,7 +10,8 @@ import { OutageShop, PARTS, type Recovery } from '@seatlog/tests/outage-shop';
 import { readArguments } from './runner/arguments.ts';
 import { printReport, table } from './runner/report.ts';
 
-const LIMIT_SECONDS = 40;
+/** For refused and frozen parts. A silent part adds one timeout. */
+const LIMIT_SECONDS = 10;
 /** This many shops begin within the duration of one fault. */
 const SHOPS_PER_FAULT = 4;
 
@@ -40,6 +41,6 @@ const results = await Promise.all(rows.map(measure));
 const head = ['part', ...columns.map(({ fault, seconds }) => `${fault} for ${seconds} s`)];
 printReport(
   `${table([head, ...results.map((row, index) => [rows[index] ?? '', ...row.map(cellOf)])])}
-  Seconds from the end of the fault until the shop is whole. Goal: ${LIMIT_SECONDS}, no failed buyer, and a clean audit.`,
+  Seconds from the end of the fault until the shop has recovered. Goal: ${LIMIT_SECONDS} unless silent, no failed buyer, and a clean audit.`,
   { benchmark: 'outages', results: results.flat() },
 );

@@ -282,13 +282,13 @@ it('polls ten times quickly after a mail has had to wait for its capture', async
 });
 
 it.each([
-  [OUTAGE, 30_000],
-  [new TypeError('down'), 128_000],
-])('T21: postpones a mail that cannot be written: %s', async (error, delayMs) => {
+  [OUTAGE, { delayMs: 2000, isOutage: true }],
+  [new TypeError('down'), { delayMs: 128_000 }],
+])('T21: postpones a mail that cannot be written: %s', async (error, retry) => {
   const { run, readOrders, outcomes } = deliveryOf([MOVED]);
   readOrders.mockRejectedValue(error);
   await run(61_000);
-  expect(outcomes()).toEqual([{ status: 'DUE', error: 'down', delayMs }]);
+  expect(outcomes()).toEqual([{ status: 'DUE', error: 'down', ...retry }]);
   expect(stalls('mail delivery')).toEqual(error === OUTAGE ? [] : ['down']);
 });
 

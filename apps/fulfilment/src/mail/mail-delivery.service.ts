@@ -30,7 +30,7 @@ import { hasRealBuyers, type MailConfiguration } from './configuration.ts';
 import type { Order, Shop } from './content.ts';
 import { countMail, type MailLimits } from './mail-limits.ts';
 import { MailRedis, type MailRedisPart } from './mail-redis.service.ts';
-import { delayAfter, MailServer, SENDERS } from './mail-server.ts';
+import { delayAfter, MailServer, outcomeOfOutage, SENDERS } from './mail-server.ts';
 import { writeMessage } from './messages.ts';
 import { isEnding } from './news.ts';
 
@@ -108,6 +108,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
   onApplicationBootstrap(): void {
     this.#loop.start({
       name: 'mails',
+      isVital: true,
       run: async (_signal, round) => {
         if (this.giveWay?.isActive() === true) return POLL_INTERVAL_MS;
         if ((await this.#startDeliveries(round)) > 0) return 0;
@@ -192,6 +193,7 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
       signal: new AbortController().signal,
       sleep: systemSleep,
       random: () => Math.random(),
+      maxBackoffMs: POLL_INTERVAL_MS,
     });
   }
 
@@ -268,6 +270,6 @@ export class MailDeliveryService implements OnApplicationBootstrap, OnModuleDest
 
 /** The outcome of a mail that could not be written or stored. After an outage of a store, no mail waits long. */
 function postponed({ attempts }: DueMail, error: unknown): MailOutcome {
-  const delayMs = Math.min(delayAfter(attempts), isOutage(error) ? LEASE_MS : Infinity);
-  return { status: 'DUE', error: toReason(errorMessage(error)), delayMs };
+  const reason = toReason(errorMessage(error));
+  return isOutage(error) ? outcomeOfOutage(reason) : { status: 'DUE', error: reason, delayMs: delayAfter(attempts) };
 }

@@ -68,7 +68,7 @@ it.each([
   ['DATA', '554 Message rejected: Sending paused for this account.'],
 ])('E10: never gives up if the response to %s is about the shop: %s', (command, response) => {
   const outcome = outcomeOfFailure(refusal(command, response), 1000, command === 'DATA');
-  expect(outcome).toMatchObject({ status: 'DUE', delayMs: 10_000, isOutage: true });
+  expect(outcome).toMatchObject({ status: 'DUE', delayMs: 2000, isOutage: true });
 });
 
 it.each([
@@ -166,7 +166,7 @@ it.each([
 });
 
 it.each([
-  ['onConnect', { delayMs: 10_000, isOutage: true }],
+  ['onConnect', { delayMs: 2000, isOutage: true }],
   ['onRcptTo', { delayMs: 900_000 }],
 ])('E10: silence is an outage only before the login: %s', async (step, expected) => {
   using schedule = vi.spyOn(peerTimers, 'schedule');

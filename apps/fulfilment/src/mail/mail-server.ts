@@ -13,7 +13,8 @@ const LOGIN_PAUSE_MS = 60_000;
 const RATE_DELTA_MS = 1000;
 const FIRST_DELAY_MS = 2000;
 const MAX_DELAY_MS = 15 * 60_000;
-const MAX_OUTAGE_DELAY_MS = 10_000;
+/** The mails of an outage wait this long after its end (F74). */
+const OUTAGE_DELAY_MS = 2000;
 /** About a day. Applies only while the server postpones this mail: an outage gives nothing up. */
 const MAX_ATTEMPTS = 100;
 const AUTHENTICATION_REQUIRED = 530;
@@ -154,11 +155,13 @@ export function outcomeOfFailure(cause: unknown, attempts: number, isLoggedIn: b
   const delayMs = delayAfter(attempts);
   // The server may hang on this address only, or have delivered the text. Quick retries would block senders or send copies.
   if (isLoggedIn && responseCode === undefined && code !== 'EENVELOPE') return { status: 'DUE', error, delayMs };
-  if (!isAboutTheMail(cause as SmtpError)) {
-    return { status: 'DUE', error, delayMs: Math.min(delayMs, MAX_OUTAGE_DELAY_MS), isOutage: true };
-  }
+  if (!isAboutTheMail(cause as SmtpError)) return outcomeOfOutage(error);
   const isPostponed = responseCode !== undefined && responseCode < 500 && attempts < MAX_ATTEMPTS;
   return isPostponed ? { status: 'DUE', error, delayMs } : { status: 'FAILED', error };
+}
+
+export function outcomeOfOutage(error: string): MailOutcome {
+  return { status: 'DUE', error, delayMs: OUTAGE_DELAY_MS, isOutage: true };
 }
 
 export function delayAfter(attempts: number): number {

@@ -28,8 +28,13 @@ import { backoffMs, errorMessage } from '@seatlog/runtime';
 import { toReason } from '@seatlog/service';
 
 const FIRST_PAUSE_MS = 500;
-/** Short, because the payments of an outage wait this long after its end (F74). */
+/** For a payment that the provider shows, but fails to change. */
 const MAX_PAUSE_MS = 20_000;
+/**
+ * A provider that fails a lookup has an outage. The payments wait this long after its end (F74). Only the first failures
+ * count as attempts, which suffices to report the payment and leaves a refund its attempts.
+ */
+const OUTAGE = { maxPauseMs: 2000, countedAttempts: 3 };
 /** A provider that has not found a payment for minutes is unlikely to find it a minute later. */
 export const MAX_NOT_FOUND_PAUSE_MS = 15 * 60_000;
 const MIN_POLL_MS = 1000;
@@ -64,8 +69,10 @@ export async function settlePayment(
     payment = withoutProvider(claimed, Date.now());
     return outcome({ attempts: 0, dueInMs: timeUntilNextStep(payment, claimed), error: null });
   }
+  let isLookedUp = false;
   try {
     if (payment.amount > 0) payment = await lookUp(claimed, provider);
+    isLookedUp = true;
     const step = nextStep(payment, order);
     if (step !== null) payment = await execute(step, payment, attempts, provider);
     if (step?.type === 'refund' && statusOf(payment, step.refund.refundId) === 'FAILED') {
@@ -80,6 +87,10 @@ export async function settlePayment(
     }
     const errorCode = error instanceof UnknownPaymentError ? error.code : null;
     const failure = { error: toReason(errorMessage(error)), errorCode };
+    if (!isLookedUp && errorCode === null) {
+      const dueInMs = backoffMs(attempts, FIRST_PAUSE_MS, OUTAGE.maxPauseMs);
+      return outcome({ ...failure, attempts: attempts < OUTAGE.countedAttempts ? attempts + 1 : attempts, dueInMs });
+    }
     const dueInMs = backoffMs(attempts, FIRST_PAUSE_MS, errorCode === null ? MAX_PAUSE_MS : MAX_NOT_FOUND_PAUSE_MS);
     return outcome({ ...failure, attempts: attempts + 1, dueInMs });
   }

@@ -13,7 +13,8 @@ import { StoredPosition, type StoredPositionOptions } from './stored-position.ts
  */
 export const databaseHandlerOptions = {
   targetBatchMs: TARGET_BATCH_MS,
-  retry: { isTransient, isTimeout: isDatabaseTimeout, retries: Infinity },
+  // The orders of an outage wait for one backoff after its end (F74).
+  retry: { isTransient, isTimeout: isDatabaseTimeout, retries: Infinity, maxBackoffMs: 1000 },
   // `StoredPosition.consume` parks a record that fails alone. No other record may be passed.
   onFailure: 'pause',
 } as const;
