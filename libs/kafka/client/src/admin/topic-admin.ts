@@ -143,7 +143,7 @@ export async function describeTopics(
         options.includeEligibleLeaders && connection.versions.choose(apis.describeTopicPartitions) !== null;
       const topics = isPaged
         ? await requestTopicPages(connection, pending, timeoutMs)
-        : (await requestTopics(connection, pending, false, timeoutMs)).topics;
+        : (await requestTopics(connection, pending, false, { timeoutMs })).topics;
       return pending.map((name): ItemOutcome<TopicDescription> => {
         const result = topics.find((topic) => topic.name === name);
         if (result === undefined) return undefined;

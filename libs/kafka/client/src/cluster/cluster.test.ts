@@ -32,12 +32,12 @@ describe('the first connection', () => {
     expect(hosts.size).toBe(3);
   });
 
-  it('tries a further broker each second while none responds, and takes the first that does', async () => {
+  it('tries further brokers while none responds, and takes the first that does', async () => {
     const { cluster, opened, listTopics, mockTime } = setUp({ brokers, brokerCount: 3 });
     let count = 0;
     cluster.script(apis.apiVersions, () => (++count <= 2 ? 'drop-request' : 'handle'));
     expect(await listTopics()).toMatchObject([{ name: 't' }]);
-    expect(opened.map(({ at }) => at)).toEqual([0, 1000, 2000]);
+    expect(opened.map(({ at }) => at)).toEqual([0, 401, 1401]);
     expect(mockTime.monotonic()).toBeLessThan(2100);
   });
 

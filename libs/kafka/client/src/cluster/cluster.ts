@@ -123,20 +123,19 @@ export class Cluster {
   async anyConnection(): Promise<BrokerConnection> {
     const known = [...this.metadata.brokers.keys()].map((id) => this.managedConnection(CONTROL, id));
     const candidates = [...known, ...this.#bootstrap];
-    const preferred = candidates.filter(
-      ({ address }) => !this.#silence.isSuspect(address) && !this.#failover.isSuspect(address),
-    );
-    for (const { connection } of preferred.length > 0 ? preferred : candidates) {
+    const ranked = candidates.map((managedConnection) => ({
+      managedConnection,
+      doubt: this.#doubt(managedConnection),
+    }));
+    const leastDoubt = Math.min(...ranked.map(({ doubt }) => doubt));
+    for (const { managedConnection, doubt } of ranked) {
+      const connection = doubt === leastDoubt ? managedConnection.connection : null;
       if (connection !== null) return connection;
     }
     const { random, timers } = this.settings.ports;
-    const order = candidates
-      .map((managedConnection) => ({
-        managedConnection,
-        isSuspect: !preferred.includes(managedConnection),
-        rank: managedConnection.failures + random.fraction(),
-      }))
-      .sort((a, b) => Number(a.isSuspect) - Number(b.isSuspect) || a.rank - b.rank)
+    const order = ranked
+      .map((each) => ({ ...each, rank: each.managedConnection.failures + random.fraction() }))
+      .sort((a, b) => a.doubt - b.doubt || a.rank - b.rank)
       .map(({ managedConnection }) => managedConnection);
     return firstToOpen(order, (action) => timers.schedule(CONNECT_STAGGER_MS, action));
   }
@@ -229,6 +228,17 @@ export class Cluster {
     this.#refresher.close();
     this.#silence.close();
     for (const managedConnection of this.#managedConnections()) managedConnection.close(reason);
+  }
+
+  /**
+   * Ranks a control connection; 0 is best. While a follower is silent, all leaders delay their responses to producers, so
+   * only the control connection itself shows which broker is the silent one. After the failover, only that broker has
+   * overdue requests.
+   */
+  #doubt({ address, current }: ManagedConnection): number {
+    if (!this.#silence.isSuspect(address) && !this.#failover.isSuspect(address)) return 0;
+    if (current !== null && current.overdueAt <= this.settings.ports.clock.monotonic()) return 3;
+    return this.#silence.isOverdue(address) || !this.#silence.isListed(address) ? 2 : 1;
   }
 
   #managedConnections(): readonly ManagedConnection[] {

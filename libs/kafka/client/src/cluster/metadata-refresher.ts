@@ -1,12 +1,12 @@
 /**
- * Refreshes the metadata cache. Sends one request at a time, separated by at least the retry backoff, and retries
+ * Refreshes the metadata cache. Runs one refresh at a time, separated by at least the retry backoff, and retries
  * until one succeeds. `request()` returns immediately; listeners are notified after each success and each failure.
  */
 import { apis } from '@seatlog/kafka-protocol';
 import { type BackoffLimits, retryPauseMs } from '../backoff.ts';
 import { publishRetry } from '../diagnostics.ts';
 import { asClientError, type KafkaClientError } from '../errors.ts';
-import type { BrokerConnection } from '../network/broker-connection.ts';
+import type { BrokerConnection, CallOptions } from '../network/broker-connection.ts';
 import type { Cancel, Ports } from '../ports.ts';
 import type { MetadataCache, MetadataResponse } from './metadata-cache.ts';
 import { topicProblem } from './topic-problem.ts';
@@ -18,6 +18,8 @@ import type { Warnings } from './warnings.ts';
  * reads.
  */
 export const ATTEMPT_TIMEOUT_MS = 5000;
+/** If a broker has not responded after this time, another one is asked too. The request is overdue by then. */
+const HEDGE_MS = 450;
 /** Maximum age of the metadata while a needed topic is missing. No broker notifies a client when the topic is created. */
 const MISSING_TOPIC_MAX_AGE_MS = 1000;
 
@@ -32,6 +34,12 @@ export interface RefresherSettings {
 
 export type MetadataListener = (failure: KafkaClientError | null) => void;
 
+interface BrokerMetadata {
+  readonly responses: readonly MetadataResponse[];
+  /** The topics that the broker was allowed to create. */
+  readonly creatable: readonly string[];
+}
+
 export class MetadataRefresher {
   readonly #cache: MetadataCache;
   readonly #settings: RefresherSettings;
@@ -45,6 +53,7 @@ export class MetadataRefresher {
   #lastAttemptAt = -Infinity;
   #cancelPause: Cancel | null = null;
   #cancelMaxAge: Cancel | null = null;
+  #cancelHedge: Cancel | null = null;
 
   constructor(
     cache: MetadataCache,
@@ -79,6 +88,7 @@ export class MetadataRefresher {
     this.#isClosed = true;
     this.#cancelPause?.();
     this.#cancelMaxAge?.();
+    this.#cancelHedge?.();
     this.#listeners.clear();
   }
 
@@ -98,19 +108,10 @@ export class MetadataRefresher {
   }
 
   async #attempt(): Promise<KafkaClientError | null> {
-    const { clientId, allowAutoTopicCreation, ports } = this.#settings;
+    const { clientId } = this.#settings;
     try {
-      const connection = await this.#anyConnection();
-      const { creatable, others } = this.#usage.nextRequest(ports.clock.monotonic());
-      // The permission to create covers all topics of a request, so the others need a request of their own.
-      const requests =
-        allowAutoTopicCreation && creatable.length > 0
-          ? [
-              requestTopics(connection, creatable, true),
-              ...(others.length > 0 ? [requestTopics(connection, others, false)] : []),
-            ]
-          : [requestTopics(connection, [...others, ...creatable], false)];
-      for (const response of await Promise.all(requests)) this.#cache.apply(response);
+      const { responses, creatable } = await this.#askAnyBroker();
+      for (const response of responses) this.#cache.apply(response);
       this.#usage.onCreationRequested(creatable);
       this.#failures = 0;
       this.#armMaxAge(this.#checkTopics() ? Infinity : MISSING_TOPIC_MAX_AGE_MS);
@@ -121,6 +122,40 @@ export class MetadataRefresher {
       publishRetry(clientId, 'metadata', error.code, this.#failures);
       return error;
     }
+  }
+
+  /** A hedged request: the first response wins, so a silent broker does not delay the refresh that would replace it. */
+  #askAnyBroker(): Promise<BrokerMetadata> {
+    const asked = new Set<BrokerConnection>();
+    const { promise, resolve, reject } = Promise.withResolvers<BrokerMetadata>();
+    let isSettled = false;
+    const ask = async (): Promise<void> => {
+      if (this.#cache.brokers.size > 1) {
+        this.#cancelHedge = this.#settings.ports.timers.schedule(HEDGE_MS, () => void ask().catch(() => {}));
+      }
+      const connection = await this.#anyConnection();
+      if (isSettled || asked.has(connection)) return;
+      asked.add(connection);
+      await this.#ask(connection).then(resolve, reject);
+    };
+    ask().catch(reject);
+    return promise.finally(() => {
+      isSettled = true;
+      this.#cancelHedge?.();
+    });
+  }
+
+  async #ask(connection: BrokerConnection): Promise<BrokerMetadata> {
+    const { allowAutoTopicCreation, ports } = this.#settings;
+    const { creatable, others } = this.#usage.nextRequest(ports.clock.monotonic());
+    const request = (names: readonly string[], mayCreate: boolean): Promise<MetadataResponse> =>
+      requestTopics(connection, names, mayCreate, { isRefresh: true });
+    // The permission to create covers all topics of a request, so the others need a request of their own.
+    const requests =
+      allowAutoTopicCreation && creatable.length > 0
+        ? [request(creatable, true), ...(others.length > 0 ? [request(others, false)] : [])]
+        : [request([...others, ...creatable], false)];
+    return { responses: await Promise.all(requests), creatable };
   }
 
   #backOff(): Promise<void> {
@@ -162,12 +197,12 @@ export function requestTopics(
   connection: BrokerConnection,
   names: readonly string[],
   allowAutoTopicCreation: boolean,
-  timeoutMs: number = ATTEMPT_TIMEOUT_MS,
+  options: CallOptions = {},
 ): Promise<MetadataResponse> {
   const topics = names.map((name) => ({ name }));
   return connection.request(
     apis.metadata,
     (version) => ({ topics, ...(version >= 4 ? { allowAutoTopicCreation } : {}) }),
-    { timeoutMs },
+    { timeoutMs: ATTEMPT_TIMEOUT_MS, ...options },
   );
 }

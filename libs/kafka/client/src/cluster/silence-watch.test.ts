@@ -4,19 +4,19 @@ import type { Consumer } from '../consumer/types.ts';
 import { createHarness } from '../testing/harness.ts';
 
 const T0 = { topic: 't', partition: 0, offset: 0 };
-const FAILOVER_MS = 5000;
+const FAILOVER_MS = 2500;
 
 /** Broker 1 leads `t` and coordinates the group. */
-function setUp(brokers = 'bootstrap:9092') {
-  const harness = createHarness({ brokerCount: 3, brokers });
+function setUp(brokers = 'bootstrap:9092', partitions = 1) {
+  const harness = createHarness({ brokerCount: 3, brokers, partitions });
   const { cluster, mockTime } = harness;
-  /** Returns 1.5 s after broker 2 has taken over, which is long before any timeout. */
+  /** Returns half a second after broker 2 has taken over, which is long before any timeout. */
   const failOver = async ({ isFenced = true } = {}): Promise<void> => {
     cluster.silent.add(1);
     await mockTime.advance(FAILOVER_MS);
     if (isFenced) cluster.down.add(1);
     Object.assign(cluster.partition('t', 0), { leader: 2, leaderEpoch: cluster.partition('t', 0).leaderEpoch + 1 });
-    await mockTime.advance(1500);
+    await mockTime.advance(500);
   };
   return { ...harness, failOver };
 }
@@ -87,6 +87,30 @@ describe.each(['bootstrap:9092', 'broker-1:9092'])(
   },
 );
 
+it.each([1, 2, 3])('finds the new leader although all leaders wait for the silent broker %i', async (silent) => {
+  const { client, cluster, mockTime } = setUp(`broker-${silent}:9092`, 3);
+  const partitions = [0, 1, 2].map((index) => Object.assign(cluster.partition('t', index), { leader: index + 1 }));
+  const producer = client.producer();
+  const send = (partition: number) => producer.send({ topic: 't', partition, value: 'a' });
+  await mockTime.until(Promise.all([0, 1, 2].map(send)));
+  // Opens a control connection to each broker.
+  await mockTime.until(
+    client.admin().listOffsets(
+      [0, 1, 2].map((partition) => ({ topic: 't', partition })),
+      'latest',
+    ),
+  );
+  cluster.silent.add(silent);
+  cluster.onRequest = ({ api }) => (api === apis.produce ? 'drop-response' : 'handle');
+  void Promise.allSettled([0, 1, 2].map(send));
+  await mockTime.advance(FAILOVER_MS);
+  cluster.down.add(silent);
+  Object.assign(partitions[silent - 1] ?? {}, { leader: (silent % 3) + 1, leaderEpoch: 1 });
+  const before = cluster.countOf('Produce');
+  await mockTime.advance(500);
+  expect(cluster.countOf('Produce')).toBeGreaterThan(before);
+});
+
 it('repeats no request to brokers that are only slow', async () => {
   const { client, cluster, mockTime } = setUp();
   const producer = client.producer({ enableIdempotence: false });
@@ -96,7 +120,7 @@ it('repeats no request to brokers that are only slow', async () => {
   void Promise.allSettled([producer.send({ topic: 't', value: 'b' }), client.admin().describeCluster()]);
   await mockTime.advance(25_000);
   expect([cluster.countOf('Produce'), cluster.countOf('DescribeCluster')]).toEqual([2, 1]);
-  expect(cluster.countOf('Metadata')).toBeLessThan(25);
+  expect(cluster.countOf('Metadata')).toBeLessThan(40);
 });
 
 it('requests no metadata while all responses come in time', async () => {

@@ -13,7 +13,7 @@ import type { BrokerAddress } from './broker-addresses.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
 /** The pause between two refreshes is a share of the wait, because a JoinGroup may be delayed for minutes. */
-const PAUSE = { minMs: 1000, maxMs: 5000, shareOfWait: 0.1 };
+const PAUSE = { minMs: 200, maxMs: 5000, shareOfWait: 0.1 };
 /** How long a broker is avoided after a response was overdue. It covers the time between a timeout and the retry. */
 const SUSPICION_MS = 10_000;
 
@@ -58,8 +58,21 @@ export class SilenceWatch {
     const now = this.#ports.clock.monotonic();
     for (const [key, endsAt] of this.#suspects) if (endsAt <= now) this.#suspects.delete(key);
     // A bootstrap address can be another name of the silent broker.
-    const mayBeAlias = this.#cluster.metadata.brokers.size > 0 && !this.#isListed(address);
+    const mayBeAlias = this.#cluster.metadata.brokers.size > 0 && !this.isListed(address);
     return this.#suspects.has(keyOf(address)) || (mayBeAlias && this.#suspects.size > 0);
+  }
+
+  isListed(address: BrokerAddress | null): boolean {
+    return (
+      address !== null && this.#cluster.metadata.brokers.values().some((broker) => keyOf(broker) === keyOf(address))
+    );
+  }
+
+  /** Whether any connection to this address waits for an overdue response. */
+  isOverdue(address: BrokerAddress | null): boolean {
+    if (this.#suspects.size === 0 || address === null) return false;
+    const now = this.#ports.clock.monotonic();
+    return this.#cluster.connections().some((each) => each.overdueAt <= now && keyOf(each) === keyOf(address));
   }
 
   /** Call it after each successful refresh. */
@@ -70,7 +83,7 @@ export class SilenceWatch {
     const connections = this.#cluster.connections();
     const overdue = connections.filter(({ overdueAt }) => overdueAt <= now);
     // While no broker is missing, an address that is not listed is another name of a live one.
-    const lost = size < this.#maxBrokers ? overdue.filter((each) => !this.#isListed(each)).map(keyOf) : [];
+    const lost = size < this.#maxBrokers ? overdue.filter((each) => !this.isListed(each)).map(keyOf) : [];
     for (const connection of connections) {
       const isReplaced = lost.includes(keyOf(connection)) || (overdue.includes(connection) && connection.isMisdirected);
       if (isReplaced) connection.close(brokerReplaced(connection));
@@ -99,23 +112,21 @@ export class SilenceWatch {
     const now = this.#ports.clock.monotonic();
     let earliest = Infinity;
     let shortestWaitMs = Infinity;
+    let needsRefresh = false;
     for (const connection of this.#cluster.connections()) {
       const { overdueAt } = connection;
       earliest = Math.min(earliest, overdueAt);
       if (overdueAt > now) continue;
       shortestWaitMs = Math.min(shortestWaitMs, now - overdueAt);
       this.#suspects.set(keyOf(connection), now + SUSPICION_MS);
+      // On a slow link, the refresh itself is overdue, and each one would cause the next.
+      needsRefresh ||= !connection.awaitsOnlyRefresh;
     }
     if (earliest <= now) {
       this.#nextRefreshAt = now + Math.min(Math.max(shortestWaitMs * PAUSE.shareOfWait, PAUSE.minMs), PAUSE.maxMs);
-      // On a slow link, the refresh itself is overdue, and each one would cause the next.
-      if (!this.#cluster.isRefreshing()) this.#cluster.requestRefresh();
+      if (needsRefresh && !this.#cluster.isRefreshing()) this.#cluster.requestRefresh();
     }
     this.expect(earliest);
-  }
-
-  #isListed(address: BrokerAddress): boolean {
-    return [...this.#cluster.metadata.brokers.values()].some((broker) => keyOf(broker) === keyOf(address));
   }
 }
 

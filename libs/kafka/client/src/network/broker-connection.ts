@@ -41,7 +41,7 @@ const TLS_ALERT = 0x15;
 /** Correlation ids wrap around after the maximum int32. */
 const CORRELATION_ID_MASK = 0x7fffffff;
 /** A response is overdue after this much silence, not counting the delay that its request allows. */
-const OVERDUE_AFTER_MS = 1000;
+const OVERDUE_AFTER_MS = 400;
 
 export interface ConnectionSettings {
   readonly clientId: string;
@@ -81,6 +81,8 @@ export interface CallOptions {
   readonly maxWaitMs?: number;
   /** Returns whether the metadata names another broker for this request. */
   readonly isMisdirected?: () => boolean;
+  /** Whether the request refreshes the client's metadata. */
+  readonly isRefresh?: boolean;
 }
 
 interface InFlightRequest {
@@ -181,6 +183,12 @@ export class BrokerConnection {
   /** Whether a request in flight belongs to another broker by now. */
   get isMisdirected(): boolean {
     return this.#inFlightRequests.some(({ options }) => options.isMisdirected?.() === true);
+  }
+
+  get awaitsOnlyRefresh(): boolean {
+    return (
+      this.#inFlightRequests.length > 0 && this.#inFlightRequests.every(({ options }) => options.isRefresh === true)
+    );
   }
 
   get versions(): BrokerVersions {

@@ -33,7 +33,7 @@ import type { PartitionReader } from './partition-reader.ts';
 import type { TopicPartition } from '../types.ts';
 
 /** A silent broker is noticed only when its response is due, so a poll is shorter if another broker could take over. */
-const LONG_POLL_MS = { oneBroker: 10_000, severalBrokers: 5000 };
+const LONG_POLL_MS = { oneBroker: 10_000, severalBrokers: 1500 };
 /** A shutdown does not wait longer for the end of the sessions, because a broker also evicts abandoned ones. */
 const CLOSE_SESSIONS_MS = 500;
 
