@@ -14,6 +14,7 @@ export class Election<Batch extends LogBatch> {
   readonly #granted: Set<number>;
   readonly #rejected = new Set<number>();
   readonly #deadlineMs: number;
+  #isWithdrawn = false;
 
   constructor(context: QuorumContext<Batch>, epoch: number, preVote: boolean, timeoutMultiplier: number) {
     this.#context = context;
@@ -28,6 +29,7 @@ export class Election<Batch extends LogBatch> {
 
   get result(): 'open' | 'won' | 'lost' {
     const { majority, voterIds, monotonic } = this.#context;
+    if (this.#isWithdrawn) return 'lost';
     if (this.#granted.size >= majority) return 'won';
     // Unreachable voters may still be starting, so count them out only after a voter has rejected the request.
     const unreachable = this.#rejected.size > 0 ? this.#requests.countUnreachable(1) : 0;
@@ -53,6 +55,15 @@ export class Election<Batch extends LogBatch> {
 
   handleFailure(requestId: number, isConnectionClosed: boolean): void {
     this.#requests.handleFailure(requestId, isConnectionClosed);
+  }
+
+  withdraw(): void {
+    this.#isWithdrawn = true;
+  }
+
+  /** Asks a voter again that has rejected this node. */
+  askAgain(voterId: number): void {
+    if (this.#rejected.delete(voterId)) this.#requests.schedule(voterId);
   }
 
   recordVote(voterId: number, granted: boolean): void {

@@ -128,7 +128,11 @@ export class FollowerState<Batch extends LogBatch> {
 
   /** A leader that responds is a later process than the one that has crashed. */
   handleCrash(nodeId: number): void {
-    if (nodeId === this.leaderId && !this.#isLeaderResponsive) this.#abandonLeader();
+    if (nodeId !== this.leaderId) return;
+    const { monotonic, settings } = this.#context;
+    // A lost machine closes no connection, so only its silence shows that it does not respond.
+    if (monotonic - this.#lastContactMs > 2 * settings.timing.fetchMaxWaitMs) this.#isLeaderResponsive = false;
+    if (!this.#isLeaderResponsive) this.#abandonLeader();
   }
 
   handleFetchResponse(response: ParsedFetchResponse, batches: readonly Batch[]): void {

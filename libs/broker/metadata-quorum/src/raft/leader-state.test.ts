@@ -317,7 +317,7 @@ describe('snapshots at the leader', () => {
 });
 
 describe('BeginQuorumEpoch', () => {
-  it('is repeated until the voter acknowledges it or fetches', () => {
+  it('is retried until the voter acknowledges it, and then repeated after each fetch timeout', () => {
     const harness = new ReplicaHarness();
     harness.startElection();
     harness.winElection();
@@ -338,7 +338,9 @@ describe('BeginQuorumEpoch', () => {
     });
     harness.sync();
     harness.fetch(3, { epoch: 0, offset: 0 });
-    harness.advance(2001);
+    harness.advance(1999);
     expect(harness.sent('beginQuorumEpoch')).toEqual([]);
+    harness.advance(1);
+    expect(harness.sent('beginQuorumEpoch').map(({ to }) => to)).toEqual([2, 3]);
   });
 });

@@ -99,9 +99,14 @@ export class LeaderState<Batch extends LogBatch> {
     else this.#context.emit({ type: 'append-rejected', batch });
   }
 
+  /**
+   * The request is repeated for the whole epoch, as in Kafka. Its connection shows the voters that this process lives,
+   * even while they cannot reach its listeners.
+   */
   handleBeginQuorumEpochResponse(requestId: number, acknowledged: boolean): boolean {
     const voterId = this.#requests.complete(requestId);
-    if (voterId !== null && acknowledged) this.#requests.markDone(voterId);
+    if (voterId !== null && acknowledged)
+      this.#requests.schedule(voterId, this.#context.settings.timing.fetchTimeoutMs);
     return voterId !== null;
   }
 
@@ -182,8 +187,6 @@ export class LeaderState<Batch extends LogBatch> {
   #recordContact(replicaId: number, directoryId: string): void {
     const { evictedReplica } = this.members.contacted(replicaId, directoryId);
     if (evictedReplica !== null) this.#completeDelayedFetch(evictedReplica);
-    // A voter that fetches from this node knows that it is the leader.
-    this.#requests.markDone(replicaId);
   }
 
   #updateReplicaProgress(replicaId: number, offset: number): void {

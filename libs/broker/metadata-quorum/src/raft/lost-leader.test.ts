@@ -117,3 +117,29 @@ describe('F20: a leader that closes every connection', () => {
     expect(harness.replica.previousLeader).toBe(null);
   });
 });
+
+describe('F20: the followers of a silent leader, which time out together,', () => {
+  function prospective(voters: readonly number[]) {
+    const harness = follower({ voters });
+    harness.advance(1900);
+    expect(harness.role).toBe('prospective');
+    return { harness, requestId: harness.sent('vote').find(({ to }) => to !== 2)?.requestId ?? -1 };
+  }
+
+  it.each([
+    [0, 'follower'],
+    [3, 'candidate'],
+  ])('leave the election to the lowest id: beside voter %i, voter 1 ends as %s', (rival, role) => {
+    const { harness, requestId } = prospective([1, 2, rival]);
+    expect(harness.vote(rival, 3, end, true).granted).toBe(true);
+    harness.respondToVote(requestId, 3, true);
+    expect(harness.role).toBe(role);
+  });
+
+  it('ask a voter with a shorter log again, which has rejected them before its own timeout', () => {
+    const { harness, requestId } = prospective([1, 2, 3]);
+    harness.respondToVote(requestId, 3, false, 2);
+    expect(harness.vote(3, 3, { epoch: 1, offset: 2 }, true).granted).toBe(false);
+    expect(harness.sent('vote').map(({ to }) => to)).toEqual([3]);
+  });
+});

@@ -27,6 +27,7 @@
  * Unlike Kafka:
  * - A voter whose leader refuses or closes three connections in a row starts a pre-vote, and grants those of others,
  *   without waiting for the fetch timeout. Voters do so one after another.
+ * - If two voters ask for pre-votes at the same time, the one with the higher id withdraws.
  * - An election ends early if one voter rejects it and the missing votes belong to unreachable voters.
  * - After consecutive failed elections, the timeouts grow up to eightfold. Waiting for the own disk does not count.
  * - A leader that stops resigns once the other voters know all committed records, after half a second at most.

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@seatlog/kafka-protocol';
+import type { Election } from './election.ts';
 import { endOf, isUpToDate } from './log-position.ts';
 import { quorumEpochResponse, partitionErrorResponse, voteResponse } from './quorum-responses.ts';
 import type { QuorumContext } from './quorum-context.ts';
@@ -51,7 +52,18 @@ export class RequestHandler<Batch extends LogBatch> {
       { candidateId, preVote, isUpToDate: isUpToDate(candidateEnd, endOf(this.#context.log)) },
     );
     if (granted && !preVote && votedId !== candidateId) this.#quorum.grantVote(candidateId);
+    if (preVote && state.role === 'prospective') this.#handleRival(state.election, candidateId, granted);
     return voteResponse(ErrorCode.NONE, this.#quorum.leader, granted);
+  }
+
+  /**
+   * The followers of a silent leader time out together. Two candidates would split the votes, and wait a whole election
+   * timeout for the vote of that leader, so the voter with the higher id withdraws. A rival with a shorter log may have
+   * rejected this node while it still followed the leader.
+   */
+  #handleRival(election: Election<Batch>, rivalId: number, isGranted: boolean): void {
+    if (!isGranted) election.askAgain(rivalId);
+    else if (rivalId < this.#context.nodeId) election.withdraw();
   }
 
   #beginQuorumEpoch(body: RequestBody<'beginQuorumEpoch'>): ResponseToSend {
