@@ -1,3 +1,10 @@
+/** How a coordinator watches the process of a member. */
+export interface MemberLiveness {
+  /** A port at the member's address that a coordinator has reached. */
+  readonly port: number;
+  readonly heartbeatIntervalMs: number;
+}
+
 export interface MemberSnapshot {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
@@ -7,6 +14,7 @@ export interface MemberSnapshot {
   readonly sessionTimeoutMs: number;
   readonly subscription: Uint8Array;
   readonly assignment: Uint8Array;
+  readonly liveness?: MemberLiveness | undefined;
 }
 
 export interface GroupSnapshot {

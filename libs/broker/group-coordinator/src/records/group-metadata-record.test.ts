@@ -47,6 +47,14 @@ describe('the record of a group', () => {
     );
   });
 
+  it('has version 4 with two tagged fields if a member is watched', () => {
+    const liveness = { port: 8080, heartbeatIntervalMs: 500 };
+    const watched = { ...snapshot, members: snapshot.members.map((each) => ({ ...each, liveness })) };
+    const { value } = groupMetadataRecord('g', watched);
+    expect(dump(value)).toMatch(new RegExp(`^0004.*${compact('03 0405  02  904e 02 1f90  914e 04 000001f4  00')}$`));
+    expect(decode(value ?? bytesOf(''))).toEqual(watched);
+  });
+
   it('has neither protocol nor members if the group is empty', () => {
     const empty: GroupSnapshot = { ...snapshot, protocolName: null, leaderId: null, members: [] };
     const { value } = groupMetadataRecord('g', empty);

@@ -1,6 +1,7 @@
 /**
  * Record of a group in Kafka's format, with its generation, protocol, members and assignments. The key has type 2.
- * Values are written in version 3, like Kafka 4.3 does for classic groups, and read in versions 0 to 4.
+ * Values are written in version 3, like Kafka 4.3 does for classic groups, and read in versions 0 to 4. A group with a
+ * watched member needs version 4, because only that has tagged fields. Kafka skips the tags that it does not know.
  */
 import { defineRecord, field, keyWithType, type CoordinatorRecord, valueWithVersion } from '@seatlog/kafka-protocol';
 import { copyBytes } from '../byte-copy.ts';
@@ -9,6 +10,7 @@ import type { GroupSnapshot } from '../loading/group-snapshot.ts';
 export const GROUP_METADATA_KEY_TYPE = 2;
 
 const VALUE_VERSION = 3;
+const TAGGED_VALUE_VERSION = 4;
 
 export const groupMetadataKey = defineRecord({
   name: 'GroupMetadataKey',
@@ -37,14 +39,17 @@ const groupMetadataValue = defineRecord({
       sessionTimeout: field.int32('0+'),
       subscription: field.bytes('0+'),
       assignment: field.bytes('0+'),
+      livenessPort: field.uint16('4+', { tag: 10_000, ignorable: true }),
+      heartbeatIntervalMs: field.int32('4+', { tag: 10_001, ignorable: true }),
     }),
   },
 });
 
 export function groupMetadataRecord(groupId: string, snapshot: GroupSnapshot): CoordinatorRecord {
+  const isWatched = snapshot.members.some(({ liveness }) => liveness !== undefined);
   return {
     key: keyWithType(GROUP_METADATA_KEY_TYPE, groupMetadataKey, { group: groupId }),
-    value: valueWithVersion(VALUE_VERSION, groupMetadataValue, {
+    value: valueWithVersion(isWatched ? TAGGED_VALUE_VERSION : VALUE_VERSION, groupMetadataValue, {
       protocolType: snapshot.protocolType ?? '',
       generation: snapshot.generationId,
       protocol: snapshot.protocolName,
@@ -59,6 +64,8 @@ export function groupMetadataRecord(groupId: string, snapshot: GroupSnapshot): C
         sessionTimeout: member.sessionTimeoutMs,
         subscription: member.subscription,
         assignment: member.assignment,
+        livenessPort: member.liveness?.port ?? 0,
+        heartbeatIntervalMs: member.liveness?.heartbeatIntervalMs ?? 0,
       })),
     }),
   };
@@ -86,6 +93,9 @@ export function decodeGroupSnapshot(body: Uint8Array, version: number): GroupSna
       sessionTimeoutMs: member.sessionTimeout,
       subscription: copyBytes(member.subscription),
       assignment: copyBytes(member.assignment),
+      ...(member.livenessPort !== 0 && {
+        liveness: { port: member.livenessPort, heartbeatIntervalMs: member.heartbeatIntervalMs },
+      }),
     })),
   };
 }
