@@ -52,21 +52,6 @@ export const controllerMutants: readonly Mutant[] = [
     replace: 'change)];',
   },
   {
-    id: 'fence-on-closed-connections',
-    rule: 'R14: closed connections do not prove a crash',
-    file: 'libs/broker/server/src/network/process-watch.ts',
-    find: "results.every((result) => result === 'nobody listens') ? 'ended' : 'closed';",
-    replace: "'ended';",
-  },
-  {
-    id: 'fence-despite-heartbeat-connection',
-    rule: 'R14: a broker whose heartbeats have a connection has not crashed',
-    file: 'libs/broker/server/src/controller/broker-sessions.ts',
-    find: ' && !session.isConnected())',
-    replace: ')',
-    test: 'can no longer be reached, while its own connections stay open',
-  },
-  {
     id: 'any-replica-leads',
     rule: 'R20: leaders come from the ISR, or from the ELR if the ISR is empty',
     file: LEADERSHIP,

@@ -1,6 +1,7 @@
 import type { SimulationName } from '../libraries.ts';
 import { compactionMutants } from './compaction-mutants.ts';
 import { controllerMutants } from './controller-mutants.ts';
+import { crashMutants } from './crash-mutants.ts';
 import { diskMutants } from './disk-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
 import { nodeMutants } from './node-mutants.ts';
@@ -28,6 +29,7 @@ export const mutants: readonly Mutant[] = [
   ...nodeMutants,
   ...replicationMutants,
   ...controllerMutants,
+  ...crashMutants,
   ...compactionMutants,
   ...quorumMutants,
   ...diskMutants,

@@ -7,6 +7,7 @@
  */
 import type { apis, RequestData } from '@seatlog/kafka-protocol';
 import type { ClusterTopics, ResolvedRegex } from './consumer-group/consumer-group-snapshot.ts';
+import type { MemberLiveness } from './loading/group-snapshot.ts';
 import type { TimerName } from './timers.ts';
 
 export type RequestToken = number;
@@ -47,7 +48,8 @@ export interface SyncEvent extends RequestData<typeof apis.syncGroup> {
   readonly token: RequestToken;
 }
 
-export interface HeartbeatEvent extends Omit<RequestData<typeof apis.heartbeat>, 'livenessPort'> {
+export interface HeartbeatEvent
+  extends Omit<RequestData<typeof apis.heartbeat>, 'livenessPort' | 'heartbeatIntervalMs'> {
   readonly type: 'heartbeat';
   readonly token: RequestToken;
   /** Needed if the group has the consumer protocol. */
@@ -137,8 +139,17 @@ export type GroupRequestType = GroupRequest['type'];
 
 export type GroupRequestBody<T extends GroupRequestType> = Omit<Extract<GroupRequest, { type: T }>, 'type' | 'token'>;
 
+/** The coordinator has reached the liveness port of a member. With null, it cannot watch the member any longer. */
+export interface LivenessEvent {
+  readonly type: 'liveness-known';
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly liveness: MemberLiveness | null;
+}
+
 export type GroupEvent =
   | GroupRequest
+  | LivenessEvent
   /** A timer has fired. Late, early and duplicate events are harmless. */
   | { readonly type: 'timer-fired'; readonly timer: TimerName }
   /**

@@ -39,6 +39,7 @@ import { join } from './group/join-group.ts';
 import { leave, onSessionTimer } from './group/leave-group.ts';
 import { onRebalanceTimer, onSyncTimer, rebalance } from './group/rebalance.ts';
 import { extendSession } from './group/sessions.ts';
+import { storeLiveness } from './group/stored-group.ts';
 import { heartbeat, sync } from './group/sync-group.ts';
 import type { ReplayedState } from './loading/replayed-state.ts';
 import { commitOffsets } from './offsets/offset-commit.ts';
@@ -118,6 +119,11 @@ export class GroupCoordinatorShard {
       case 'transaction-ended':
         state.transactionalOffsets.end(event.producerId, event.outcome, state.offsets);
         return;
+      case 'liveness-known': {
+        const group = state.findGroup(event.groupId);
+        if (group !== undefined && !(group instanceof ConsumerGroup)) storeLiveness(step, group, event);
+        return;
+      }
       case 'expire-offsets':
         expireOffsets(step, state);
         return;
@@ -240,7 +246,12 @@ export class GroupCoordinatorShard {
   #onLoaded(step: StepContext): void {
     for (const group of this.#state.consumerGroups.values()) group.onLoaded(step);
     for (const group of this.#state.groups.values()) {
-      for (const member of group.members.values()) extendSession(step, group, member);
+      for (const member of group.members.values()) {
+        extendSession(step, group, member);
+        const { memberId, clientHost, liveness } = member;
+        if (liveness === undefined) continue;
+        step.effects.push({ type: 'watch-member', member: { groupId: group.groupId, memberId, clientHost, liveness } });
+      }
       if (group.members.size > this.#config.maxSize) {
         rebalance(step, group, `the group has more than ${this.#config.maxSize} members`);
       }

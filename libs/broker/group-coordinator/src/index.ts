@@ -5,7 +5,7 @@
 export { defaultGroupConfig, type GroupConfig } from './config.ts';
 export type { ConsumerGroupDescription } from './consumer-group/consumer-group-description.ts';
 export type { MemberEpoch } from './consumer-group/member-epochs.ts';
-export type { GroupEffect } from './effects.ts';
+export type { GroupEffect, WatchedMember } from './effects.ts';
 export type {
   RegexSubscriber,
   GroupEvent,
@@ -14,6 +14,7 @@ export type {
   GroupRequestType,
   RequestToken,
 } from './events.ts';
+export type { MemberLiveness } from './loading/group-snapshot.ts';
 export type { ClassicGroupDescription, GroupListing } from './group/group-description.ts';
 export { partitionForGroup } from '@seatlog/kafka-protocol';
 export { GroupCoordinatorShard } from './group-coordinator-shard.ts';

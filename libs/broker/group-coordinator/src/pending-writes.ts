@@ -31,6 +31,7 @@ export type PendingWrite =
       readonly assignments: ReadonlyMap<string, Uint8Array>;
     }
   | { readonly type: 'empty-generation'; readonly groupId: string }
+  | { readonly type: 'liveness'; readonly groupId: string }
   /** Members of the stored generation have gone; `request` is null if their sessions have expired. */
   | { readonly type: 'departure'; readonly groupId: string; readonly request: LeaveRequest | null }
   /** A change of a `ConsumerGroup`, which keeps the delayed requests itself. */

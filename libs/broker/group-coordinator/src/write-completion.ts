@@ -93,6 +93,7 @@ function apply(state: GroupMetadataManager, write: ShardWrite): void {
     case 'assignment':
     case 'departure':
     case 'empty-generation':
+    case 'liveness':
     case 'static-rename':
       return;
   }
@@ -128,6 +129,7 @@ function onWriteSucceeded(step: StepContext, state: GroupMetadataManager, write:
       if (group !== undefined) completeStaticReplacement(step, group, write);
       return;
     case 'empty-generation':
+    case 'liveness':
       return;
   }
 }
@@ -151,6 +153,7 @@ function onWriteFailed(step: StepContext, state: GroupMetadataManager, write: Sh
       step.warn('the empty generation of a group could not be stored', { groupId: write.groupId, errorCode });
       return;
     case 'departure':
+    case 'liveness':
     case 'offsets-removed':
     case 'group-removed':
       return;
@@ -181,6 +184,7 @@ function respondWithError(step: StepContext, write: ShardWrite, errorCode: numbe
       return;
     case 'assignment':
     case 'empty-generation':
+    case 'liveness':
     case 'static-rename':
       return;
   }

@@ -181,7 +181,8 @@ class Broker implements RunningBroker {
     };
     const groups = new GroupCoordinator(baseServices);
     const transactions = new TransactionCoordinator({ ...baseServices, groups });
-    this.services = { ...baseServices, groups, memberWatches: new MemberWatches({ ...ports, groups }), transactions };
+    const memberWatches = new MemberWatches({ ...ports, groups, otherNodes: this.#member.crashes, log });
+    this.services = { ...baseServices, groups, memberWatches, transactions };
     const limits = serverLimits(config.values, () => openFiles.maxConnections(directory.logCount));
     this.#classic =
       config.values['seatlog.classic.listener'] === '' ? null : new ClassicListener(this.services, ports, limits);

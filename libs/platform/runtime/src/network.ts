@@ -36,6 +36,11 @@ export interface ConnectAddress {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsSettings | undefined;
+  /**
+   * Whether the kernel sends a keepalive probe after each second of silence. The connection times out if a probe gets no
+   * response within a second.
+   */
+  readonly keepAlive?: boolean;
 }
 
 export interface ListenAddress {
@@ -78,8 +83,8 @@ export interface ByteReceiver {
    * (RFC 2253) in the verified client certificate, or null if the client sent none.
    */
   secured?(subject: string | null): void;
-  /** The peer closed the stream, or the connection failed. */
-  ended(): void;
+  /** The peer closed the stream, or the connection failed. `hasTimedOut` if the peer's machine stopped responding. */
+  ended(hasTimedOut?: boolean): void;
 }
 
 /**
@@ -88,7 +93,8 @@ export interface ByteReceiver {
  */
 export interface ConnectingReceiver extends ByteReceiver {
   connected(): void;
-  refused(reason: string): void;
+  /** `code` is the error of the operating system, such as ECONNREFUSED. */
+  refused(reason: string, code?: string): void;
 }
 
 export interface ByteStream {

@@ -1,6 +1,6 @@
 import { copyBytes } from '../byte-copy.ts';
 import type { GroupProtocol, JoinEvent, RequestToken } from '../events.ts';
-import type { MemberSnapshot } from '../loading/group-snapshot.ts';
+import type { MemberLiveness, MemberSnapshot } from '../loading/group-snapshot.ts';
 
 export interface MemberSettings {
   readonly protocols: readonly GroupProtocol[];
@@ -15,6 +15,7 @@ export interface ClassicGroupMember {
   readonly clientHost: string;
   settings: MemberSettings;
   assignment: Uint8Array;
+  liveness: MemberLiveness | undefined;
   /** Whether the member has not been part of a generation yet. */
   isNew: boolean;
   delayedJoin: RequestToken | null;
@@ -43,6 +44,7 @@ export function memberFromJoin(memberId: string, event: JoinEvent): ClassicGroup
     clientHost: event.clientHost,
     settings: settingsFromJoin(event),
     assignment: EMPTY_BYTES,
+    liveness: undefined,
     isNew: true,
     delayedJoin: null,
     delayedSync: null,
@@ -63,6 +65,7 @@ export function memberFromSnapshot(snapshot: MemberSnapshot, protocolName: strin
       sessionTimeoutMs: snapshot.sessionTimeoutMs,
     },
     assignment: snapshot.assignment,
+    liveness: snapshot.liveness,
     isNew: false,
     delayedJoin: null,
     delayedSync: null,
@@ -72,7 +75,7 @@ export function memberFromSnapshot(snapshot: MemberSnapshot, protocolName: strin
 }
 
 export function withMemberId(member: ClassicGroupMember, memberId: string): ClassicGroupMember {
-  return { ...member, memberId, delayedJoin: null, delayedSync: null, sessionTimerAt: null };
+  return { ...member, memberId, liveness: undefined, delayedJoin: null, delayedSync: null, sessionTimerAt: null };
 }
 
 export function metadataFor(member: ClassicGroupMember, protocolName: string | null): Uint8Array {

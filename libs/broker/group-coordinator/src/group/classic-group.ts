@@ -195,6 +195,7 @@ export class ClassicGroup {
         sessionTimeoutMs: member.settings.sessionTimeoutMs,
         subscription: metadataFor(member, this.protocolName),
         assignment: assignmentOf(member),
+        liveness: member.liveness,
       })),
     };
   }

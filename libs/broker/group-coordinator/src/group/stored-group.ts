@@ -5,6 +5,7 @@
  * with a session timeout of 0. The next coordinator therefore removes the member at once, and rebalances. Deleting the
  * member from the record would leave its partitions without an owner, because a loaded group is stable.
  */
+import type { LivenessEvent } from '../events.ts';
 import type { GroupSnapshot, MemberSnapshot } from '../loading/group-snapshot.ts';
 import type { LeaveRequest, PendingWrite } from '../pending-writes.ts';
 import { groupMetadataRecord } from '../records/group-metadata-record.ts';
@@ -28,4 +29,16 @@ export function storeDepartures(step: StepContext, group: ClassicGroup, request:
   }
   const members = stored.members.map((member) => (hasDeparted(member) ? { ...member, sessionTimeoutMs: 0 } : member));
   storeGroup(step, group, { ...stored, members }, { type: 'departure', groupId: group.groupId, request });
+}
+
+/** A member that is not in the stored generation is stored with the next one. */
+export function storeLiveness(step: StepContext, group: ClassicGroup, event: LivenessEvent): void {
+  const member = group.members.get(event.memberId);
+  const liveness = event.liveness ?? undefined;
+  if (member === undefined || member.liveness?.port === liveness?.port) return;
+  member.liveness = liveness;
+  const { stored } = group;
+  if (stored === null || !stored.members.some(({ memberId }) => memberId === member.memberId)) return;
+  const members = stored.members.map((each) => (each.memberId === member.memberId ? { ...each, liveness } : each));
+  storeGroup(step, group, { ...stored, members }, { type: 'liveness', groupId: group.groupId });
 }

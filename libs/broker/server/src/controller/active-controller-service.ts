@@ -10,9 +10,9 @@
  * leaders within the session timeout. A crashed broker in this process can register again immediately, because the lock
  * on the log directory proves that the old process is gone.
  *
- * Also unlike Kafka, a crash ends a session at once. It takes both: `CrashDetector` has seen the process end, and the
- * connection of its last heartbeat is closed. The fence is the same as after a timeout, so a mistaken one costs no
- * committed record, and the broker's next heartbeat lifts it.
+ * Also unlike Kafka, a session ends as soon as the broker has crashed or its machine is unreachable. `ProcessWatch` has
+ * that rule. The fence is the same as after a timeout, so a mistaken one costs no committed record, and the broker's
+ * next heartbeats lift it.
  */
 import {
   bootstrapRecords,
@@ -34,6 +34,7 @@ import type { Cancel, Clock, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { initialCredentialRecords } from '../config/initial-credentials.ts';
 import type { Logger } from '../logger.ts';
+import { type Failure, FAILURE_REASONS } from '../network/process-watch.ts';
 import { notController } from '../raft/active-controller.ts';
 import type { ControllerTerm, MetadataQuorum } from '../raft/metadata-quorum.ts';
 import { BrokerSessions, type ExpiredSession } from './broker-sessions.ts';
@@ -45,11 +46,12 @@ import { decideHeartbeat, type Heartbeat, type HeartbeatResponse } from './heart
 const SESSION_CHECK_MS = 500;
 const MIN_CHECK_MS = 10;
 
-export const CRASH_MESSAGE = 'Fencing broker: its process has ended';
+export const CRASH_MESSAGE = `Fencing broker: ${FAILURE_REASONS.crashed}`;
+export const UNREACHABLE_MESSAGE = `Fencing broker: ${FAILURE_REASONS.unreachable}`;
 
 export interface ActiveControllerOptions {
   readonly quorum: MetadataQuorum;
-  readonly crashes: Pick<CrashDetector, 'onEnded' | 'stateOf' | 'signOfLife'>;
+  readonly crashes: Pick<CrashDetector, 'onFailure' | 'watchOf'>;
   readonly config: BrokerConfig;
   readonly schema: ConfigSchema;
   readonly clock: Clock;
@@ -67,6 +69,8 @@ export class ActiveControllerService {
   readonly #checkMs: number;
   readonly #balance: LeaderRebalancer;
   readonly #unsubscribe: () => void;
+  /** For each voter that has led the quorum, whether the connection on which it announced that is still open. */
+  readonly #leaderConnections = new Map<number, () => boolean>();
   #active: ActiveTerm | null = null;
   #cancelCheck: Cancel | null = null;
 
@@ -74,7 +78,7 @@ export class ActiveControllerService {
     this.#options = options;
     this.#checkMs = Math.min(SESSION_CHECK_MS, options.config.values['broker.session.timeout.ms'] / 4);
     this.#balance = new LeaderRebalancer(options);
-    options.crashes.onEnded(() => this.#fenceCrashedBrokers());
+    options.crashes.onFailure(() => this.#fenceFailedBrokers());
     this.#unsubscribe = options.quorum.onTerm({
       termBegan: (term) => this.#begin(term),
       termEnded: () => this.#end(),
@@ -96,17 +100,26 @@ export class ActiveControllerService {
     this.#end();
   }
 
+  /**
+   * The active controller sends its heartbeats to itself, so its successor has none of its connections. The connection of
+   * its BeginQuorumEpoch requests takes their place.
+   */
+  onLeaderRequest(leaderId: number, isConnected: () => boolean): void {
+    if (this.#options.quorum.voters.some(({ id }) => id === leaderId))
+      this.#leaderConnections.set(leaderId, isConnected);
+  }
+
   /** Registers a broker process. Fails while another process with the same broker id has a live session. */
   register(request: BrokerRegistrationRequest, done: (outcome: WriteOutcome<BrokerResponse>) => void): void {
     const { schema, clock, quorum, log } = this.#options;
     this.#change(({ sessions }, image) => {
       const now = clock.monotonic();
       const existing = image.brokers.get(request.brokerId);
-      if (existing !== undefined && this.#isRestartOf(existing, request)) sessions.expire((id) => id === existing.id);
       // A broker with this node's id runs in this process, because the lock on the log directory excludes any other.
       const sessionAlive =
         request.brokerId !== quorum.nodeId &&
         existing !== undefined &&
+        !this.#isRestartOf(existing, request, sessions) &&
         sessions.isAlive(existing.id, existing.epoch, now);
       const decision = registerBroker(image, request, { schema, hasActiveSession: sessionAlive });
       const { errorCode, errorMessage, brokerEpoch } = decision.response;
@@ -125,15 +138,31 @@ export class ActiveControllerService {
     heartbeat: Heartbeat & Partial<BrokerCapacity> & { readonly isConnected: () => boolean },
     done: (outcome: WriteOutcome<HeartbeatResponse>) => void,
   ): void {
-    const { schema, clock, crashes, log } = this.#options;
-    const { brokerId, brokerEpoch, currentMetadataOffset, maxReplicas = -1, isDiskFull = false } = heartbeat;
-    crashes.signOfLife(brokerId, brokerEpoch);
+    const { schema, config, clock, crashes, log } = this.#options;
+    const {
+      brokerId,
+      brokerEpoch,
+      isConnected,
+      currentMetadataOffset,
+      maxReplicas = -1,
+      isDiskFull = false,
+    } = heartbeat;
+    const watch = crashes.watchOf(brokerId, brokerEpoch);
+    watch?.onHeartbeat({ isConnected, intervalMs: config.values['broker.heartbeat.interval.ms'] });
     this.#change(({ sessions }, image) => {
-      if (image.brokers.get(brokerId)?.epoch === brokerEpoch) {
-        sessions.touch(brokerId, brokerEpoch, currentMetadataOffset, clock.monotonic(), heartbeat.isConnected);
+      const broker = image.brokers.get(brokerId);
+      // The process may have ended since it sent this heartbeat. A living broker soon sends another.
+      const mayBeLate = broker?.fenced === true && (watch?.isPresumedDead === true || !isConnected());
+      if (broker?.epoch === brokerEpoch && !mayBeLate) {
+        sessions.touch(brokerId, brokerEpoch, currentMetadataOffset, clock.monotonic());
         sessions.setCapacity(brokerId, { maxReplicas, isDiskFull });
       }
-      const decision = decideHeartbeat(image, heartbeat, sessions, schema);
+      const decision = decideHeartbeat(
+        image,
+        mayBeLate ? { ...heartbeat, wantFence: true } : heartbeat,
+        sessions,
+        schema,
+      );
       if (decision.records.length > 0) {
         const { isFenced, shouldShutDown } = decision.response;
         log.info('Broker state changed', {
@@ -151,12 +180,18 @@ export class ActiveControllerService {
   /**
    * A broker can restart before its address is checked, or behind a proxy that accepts every connection. The lock on
    * its log directory then proves the end of the old process. The closed connections rule out a copy of that directory.
+   * So does a broker that has not contacted a new controller, which may have started too late to see the connections close.
    */
-  #isRestartOf(existing: BrokerRegistration, { incarnationId, logDirs }: BrokerRegistrationRequest): boolean {
+  #isRestartOf(
+    existing: BrokerRegistration,
+    { incarnationId, logDirs }: BrokerRegistrationRequest,
+    sessions: BrokerSessions,
+  ): boolean {
     return (
       incarnationId !== existing.incarnationId &&
       logDirs.some((directoryId) => existing.logDirs.includes(directoryId)) &&
-      this.#options.crashes.stateOf(existing.id, existing.epoch) !== 'unknown'
+      (sessions.isInherited(existing.id) ||
+        this.#options.crashes.watchOf(existing.id, existing.epoch)?.isDisconnected === true)
     );
   }
 
@@ -174,7 +209,7 @@ export class ActiveControllerService {
     const sessions = new BrokerSessions(config.values['broker.session.timeout.ms']);
     const now = clock.monotonic();
     for (const { id, epoch } of unfencedBrokers(term.writtenImage)) {
-      sessions.open(id, epoch, this.#lastContactMs(id, now));
+      sessions.open(id, epoch, this.#lastContactMs(id, now), true);
     }
     this.#active = { term, sessions };
     log.info('Became active controller', { epoch: term.epoch });
@@ -187,7 +222,7 @@ export class ActiveControllerService {
     );
     this.#scheduleSessionCheck(now);
     this.#balance.begin(term);
-    this.#fenceCrashedBrokers();
+    this.#fenceFailedBrokers();
   }
 
   /**
@@ -229,17 +264,21 @@ export class ActiveControllerService {
   }
 
   /** Leaves timeouts to `#checkSessions`, which knows whether this process was stalled. */
-  #fenceCrashedBrokers(): void {
+  #fenceFailedBrokers(): void {
     const active = this.#active;
     if (active === null) return;
-    const { crashes, clock } = this.#options;
-    active.sessions.expire((brokerId, brokerEpoch) => crashes.stateOf(brokerId, brokerEpoch) === 'ended');
-    for (const session of active.sessions.expired(clock.monotonic())) {
-      if (session.hasCrashed) this.#fence(active, session);
+    active.sessions.expire((brokerId, brokerEpoch) => this.#failureOf(brokerId, brokerEpoch));
+    for (const session of active.sessions.expired(this.#options.clock.monotonic())) {
+      if (session.failure !== null) this.#fence(active, session);
     }
   }
 
-  #fence({ term, sessions }: ActiveTerm, { brokerId, brokerEpoch, hasCrashed }: ExpiredSession): void {
+  #failureOf(brokerId: number, brokerEpoch: number): Failure | null {
+    const failure = this.#options.crashes.watchOf(brokerId, brokerEpoch)?.failure ?? null;
+    return failure === 'crashed' && this.#leaderConnections.get(brokerId)?.() === true ? null : failure;
+  }
+
+  #fence({ term, sessions }: ActiveTerm, { brokerId, brokerEpoch, failure }: ExpiredSession): void {
     const broker = term.writtenImage.brokers.get(brokerId);
     if (broker?.epoch !== brokerEpoch || broker.fenced) {
       sessions.close(brokerId, brokerEpoch);
@@ -247,7 +286,8 @@ export class ActiveControllerService {
     }
     const { schema, config, log } = this.#options;
     const sessionTimeoutMs = config.values['broker.session.timeout.ms'];
-    if (hasCrashed) log.warn(CRASH_MESSAGE, { brokerId, brokerEpoch });
+    if (failure !== null)
+      log.warn(failure === 'crashed' ? CRASH_MESSAGE : UNREACHABLE_MESSAGE, { brokerId, brokerEpoch });
     else log.warn('Fencing broker: session timed out', { brokerId, brokerEpoch, sessionTimeoutMs });
     term.change(
       (image) => fenceBroker(image, brokerId, brokerEpoch, schema),

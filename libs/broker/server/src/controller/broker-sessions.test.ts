@@ -13,7 +13,7 @@ describe('R14: a broker session', () => {
   it('expires after the session timeout without a heartbeat, and not before', ({ sessions }) => {
     sessions.open(1, 10, 0);
     sessions.open(2, 11, 0);
-    sessions.touch(2, 11, 20, 5000, () => true);
+    sessions.touch(2, 11, 20, 5000);
     expect(ids(sessions.expired(8999))).toEqual([]);
     expect(ids(sessions.expired(9000))).toEqual([1]);
     expect(ids(sessions.expired(13_999))).toEqual([1]);
@@ -41,13 +41,13 @@ describe('the metadata offsets of brokers', () => {
   it('come from their heartbeats and never decrease (F23)', ({ sessions }) => {
     sessions.open(1, 10, 0);
     expect(sessions.haveReached([1], 0)).toBe(false);
-    sessions.touch(1, 10, 40, 1, () => true);
-    sessions.touch(1, 10, 30, 2, () => true);
+    sessions.touch(1, 10, 40, 1);
+    sessions.touch(1, 10, 30, 2);
     expect([sessions.haveReached([1], 40), sessions.haveReached([1], 41)]).toEqual([true, false]);
   });
 
   it('are unknown for a broker without a session, which delays the others', ({ sessions }) => {
-    sessions.touch(1, 10, 40, 1, () => true);
+    sessions.touch(1, 10, 40, 1);
     expect([sessions.haveReached([], 40), sessions.haveReached([1, 2], 40)]).toEqual([true, false]);
   });
 

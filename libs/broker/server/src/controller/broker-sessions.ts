@@ -5,26 +5,27 @@
  *     `open`      starts a session: a broker registers, or another controller takes over
  *     `touch`   a heartbeat renews the session
  *     `extend`    the controller itself was stalled, so no session may expire because of that (F27)
- *     `expire`    the broker has crashed, so its session ends before the timeout
+ *     `expire`    the broker has crashed or is unreachable, so its session ends before the timeout
  *     `close`     the broker was fenced or unregistered
  *
  * A session belongs to one broker epoch, so that requests of an earlier incarnation cannot keep a later one alive.
  */
 import type { BrokerCapacities, BrokerCapacity } from '@seatlog/metadata-quorum';
+import type { Failure } from '../network/process-watch.ts';
 
 export interface ExpiredSession {
   readonly brokerId: number;
   readonly brokerEpoch: number;
-  /** False if the session has timed out. */
-  readonly hasCrashed: boolean;
+  /** Null if the session has timed out. */
+  readonly failure: Failure | null;
 }
 
 interface Session {
   readonly brokerEpoch: number;
   lastContactMs: number;
-  hasCrashed: boolean;
-  /** Whether the connection of the last heartbeat is still open. */
-  isConnected: () => boolean;
+  failure: Failure | null;
+  /** Whether the session was opened for the previous controller, and the broker has not contacted this one. */
+  isInherited: boolean;
   /** Metadata offset of the last heartbeat; -1 before the first. */
   metadataOffset: number;
   /** End offset of the metadata log when the controlled shutdown began; null if none is in progress. */
@@ -41,28 +42,28 @@ export class BrokerSessions {
   }
 
   /** Only renews a session with the same epoch, because a registration may be sent twice. */
-  open(brokerId: number, brokerEpoch: number, now: number): void {
+  open(brokerId: number, brokerEpoch: number, now: number, isInherited = false): void {
     const session = this.#sessions.get(brokerId);
     if (session?.brokerEpoch === brokerEpoch) session.lastContactMs = now;
     else {
       this.#sessions.set(brokerId, {
         brokerEpoch,
         lastContactMs: now,
-        hasCrashed: false,
-        isConnected: () => false,
+        failure: null,
+        isInherited,
         metadataOffset: -1,
         shutdownOffset: null,
       });
     }
   }
 
-  touch(brokerId: number, brokerEpoch: number, metadataOffset: number, now: number, isConnected: () => boolean): void {
+  touch(brokerId: number, brokerEpoch: number, metadataOffset: number, now: number): void {
     this.open(brokerId, brokerEpoch, now);
     const session = this.#sessions.get(brokerId);
     if (session === undefined) return;
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset);
-    session.hasCrashed = false;
-    session.isConnected = isConnected;
+    session.failure = null;
+    session.isInherited = false;
   }
 
   setCapacity(brokerId: number, capacity: BrokerCapacity): void {
@@ -76,11 +77,12 @@ export class BrokerSessions {
     );
   }
 
-  /** Expires the sessions of the brokers that have crashed, unless their heartbeats still have a connection. */
-  expire(hasCrashed: (brokerId: number, brokerEpoch: number) => boolean): void {
-    for (const [brokerId, session] of this.#sessions) {
-      if (hasCrashed(brokerId, session.brokerEpoch) && !session.isConnected()) session.hasCrashed = true;
-    }
+  expire(failureOf: (brokerId: number, brokerEpoch: number) => Failure | null): void {
+    for (const [brokerId, session] of this.#sessions) session.failure ??= failureOf(brokerId, session.brokerEpoch);
+  }
+
+  isInherited(brokerId: number): boolean {
+    return this.#sessions.get(brokerId)?.isInherited === true;
   }
 
   close(brokerId: number, brokerEpoch: number): void {
@@ -110,7 +112,7 @@ export class BrokerSessions {
   expired(now: number): readonly ExpiredSession[] {
     return [...this.#sessions]
       .filter(([, session]) => this.#isExpired(session, now))
-      .map(([brokerId, { brokerEpoch, hasCrashed }]) => ({ brokerId, brokerEpoch, hasCrashed }));
+      .map(([brokerId, { brokerEpoch, failure }]) => ({ brokerId, brokerEpoch, failure }));
   }
 
   /** Returns true if a later heartbeat overtook this one: a broker's metadata offset never decreases. */
@@ -132,6 +134,6 @@ export class BrokerSessions {
   }
 
   #isExpired(session: Session, now: number): boolean {
-    return session.hasCrashed || now - session.lastContactMs >= this.#timeoutMs;
+    return session.failure !== null || now - session.lastContactMs >= this.#timeoutMs;
   }
 }

@@ -1,13 +1,15 @@
 /**
- * Watches the processes whose crash this node must notice at once. Every node watches the voters, because one of them
+ * Watches the nodes whose failure this node must notice at once. Every node watches the voters, because one of them
  * is its leader. A voter also watches the brokers, even while it is not the active controller. It can only see a crash
  * on connections that it had before, and the crash of the controller is the one that makes it the next.
  */
 import type { BrokerRegistration } from '@seatlog/metadata-quorum';
-import type { Clock, Network, Timers } from '@seatlog/runtime';
+import type { Cancel, Clock, Network, Timers } from '@seatlog/runtime';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { interBrokerListener } from '../config/security-protocol.ts';
-import { type ListenerAddress, type ProcessState, ProcessWatch } from '../network/process-watch.ts';
+import type { ListenerAddress } from '../network/listener-probe.ts';
+import type { ListenerWatch, OtherNodes } from '../network/listener-watch.ts';
+import { ProcessWatch } from '../network/process-watch.ts';
 import type { MetadataQuorum } from '../raft/metadata-quorum.ts';
 
 /** The epoch of a voter that is not watched as a broker. */
@@ -21,7 +23,7 @@ export interface CrashDetectorOptions {
   readonly timers: Timers;
 }
 
-export class CrashDetector {
+export class CrashDetector implements OtherNodes {
   readonly #options: CrashDetectorOptions;
   readonly #watches = new Map<number, { readonly brokerEpoch: number; readonly watch: ProcessWatch }>();
   readonly #listeners = new Set<(nodeId: number) => void>();
@@ -44,22 +46,49 @@ export class CrashDetector {
     this.#watches.clear();
   }
 
-  /** Calls `listener` when the process of a node has ended, and again after each check that confirms it. */
-  onEnded(listener: (nodeId: number) => void): void {
+  /** Calls `listener` when a node has failed, and again after each check that confirms it. */
+  onFailure(listener: (nodeId: number) => void): void {
     this.#listeners.add(listener);
   }
 
-  stateOf(brokerId: number, brokerEpoch: number): ProcessState {
-    return this.#watchOf(brokerId, brokerEpoch)?.state ?? 'unknown';
-  }
-
-  signOfLife(brokerId: number, brokerEpoch: number): void {
-    this.#watchOf(brokerId, brokerEpoch)?.signOfLife();
-  }
-
-  #watchOf(brokerId: number, brokerEpoch: number): ProcessWatch | undefined {
+  watchOf(brokerId: number, brokerEpoch: number): ProcessWatch | undefined {
     const watched = this.#watches.get(brokerId);
     return watched?.brokerEpoch === brokerEpoch ? watched.watch : undefined;
+  }
+
+  get areAllDisconnected(): boolean {
+    const peers = this.#peers;
+    return peers.length > 1 && !peers.some(({ isConnected }) => isConnected);
+  }
+
+  /** This node counts as one of the majority. */
+  reachMajority(done: (isReached: boolean) => void): Cancel {
+    const peers = this.#peers;
+    let missing = Math.floor((peers.length + 1) / 2);
+    let pending = peers.length;
+    if (missing === 0) return this.#options.timers.schedule(0, () => done(true));
+    const cancelAll = (): void => {
+      for (const cancel of pings) cancel();
+    };
+    const pings = peers.map((peer) =>
+      peer.ping((hasResponded) => {
+        pending -= 1;
+        if (hasResponded) missing -= 1;
+        if (missing > 0 && missing <= pending) return;
+        cancelAll();
+        done(missing === 0);
+      }),
+    );
+    return cancelAll;
+  }
+
+  /** The watched nodes that are expected to respond. A fenced broker may have been gone for long. */
+  get #peers(): readonly ListenerWatch[] {
+    const { image, voters } = this.#options.quorum;
+    return [...this.#watches]
+      .filter(([nodeId]) => voters.some(({ id }) => id === nodeId) || image.brokers.get(nodeId)?.fenced === false)
+      .map(([, { watch }]) => watch.listeners)
+      .filter(({ hasReached }) => hasReached);
   }
 
   /** Each registration gets a new watch, so that the end of one process never counts against the next. */
@@ -78,8 +107,9 @@ export class CrashDetector {
       const watch = new ProcessWatch({
         ...this.#options,
         addresses: [...quorum.voters.filter(({ id }) => id === nodeId), ...this.#brokerAddress(brokers.get(nodeId))],
+        otherNodes: this,
         evidenceMs: config.values['broker.session.timeout.ms'],
-        onEnded: () => {
+        onFailure: () => {
           for (const listener of this.#listeners) listener(nodeId);
         },
       });

@@ -25,8 +25,10 @@ import {
   type GroupResponseTo,
   type GroupCoordinatorShard,
   type MemberEpoch,
+  type MemberLiveness,
   type OffsetFetchTopic,
   type RegexSubscriber,
+  type WatchedMember,
   errorResponseTo,
   validateRequest,
 } from '@seatlog/group-coordinator';
@@ -77,6 +79,7 @@ export class GroupCoordinator {
   readonly #groupConfig: GroupConfig;
   readonly #runtime: CoordinatorRuntime<GroupPartition>;
   #unsubscribe = (): void => {};
+  #onWatchedMemberLoaded: (member: WatchedMember) => void = () => {};
 
   constructor(options: CoordinatorOptions) {
     this.#metadata = options.metadata;
@@ -85,7 +88,8 @@ export class GroupCoordinator {
       topic: GROUP_OFFSETS_TOPIC,
       replicationFactorConfig: 'offsets.topic.replication.factor',
       expirationIntervalMs: options.config.values['offsets.retention.check.interval.ms'],
-      create: (partition, leaderEpoch) => new GroupPartition(partition, leaderEpoch, options),
+      create: (partition, leaderEpoch) =>
+        new GroupPartition(partition, leaderEpoch, options, (member) => this.#onWatchedMemberLoaded(member)),
       expire: (partition) => partition.handleEvent({ type: 'expire-offsets' }),
     });
   }
@@ -111,6 +115,20 @@ export class GroupCoordinator {
     const lookup = this.#runtime.findShard(request.groupId);
     if (lookup.shard === null) this.#reject(type, request, lookup.errorCode, respond);
     else lookup.partition.handleRequest(type, request, respond);
+  }
+
+  /** Stores how the member's process can be watched, or that it cannot, for the next coordinator. */
+  storeLiveness(
+    { groupId, memberId }: Pick<WatchedMember, 'groupId' | 'memberId'>,
+    liveness: MemberLiveness | null,
+  ): void {
+    const lookup = this.#runtime.findShard(groupId);
+    if (lookup.shard !== null) lookup.partition.handleEvent({ type: 'liveness-known', groupId, memberId, liveness });
+  }
+
+  /** Calls `listener` for each loaded member that the previous coordinator has watched. */
+  onWatchedMemberLoaded(listener: (member: WatchedMember) => void): void {
+    this.#onWatchedMemberLoaded = listener;
   }
 
   /** Commits offsets once `verify` has confirmed that the group's partition belongs to the transaction. */

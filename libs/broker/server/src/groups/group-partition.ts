@@ -9,16 +9,33 @@ import {
   type GroupResponseTo,
   ReplayedState,
   timerKey,
+  type WatchedMember,
 } from '@seatlog/group-coordinator';
 import { encodeTransactionMarkerBatch, ErrorCode, type TransactionMarker } from '@seatlog/kafka-protocol';
 import { appendReplicated } from '../coordination/append-replicated.ts';
-import { CoordinatedPartition, type ShardBuilder } from '../coordination/coordinated-partition.ts';
+import {
+  CoordinatedPartition,
+  type CoordinatedPartitionOptions,
+  type ShardBuilder,
+} from '../coordination/coordinated-partition.ts';
+import type { ReadablePartition } from '../replicas/readable-partition.ts';
 import { DelayedRequests } from './delayed-requests.ts';
 import { groupSettings } from './group-settings.ts';
 
 /** Coordinates the groups of one `__consumer_offsets` partition. Requests and markers require that it is loaded. */
 export class GroupPartition extends CoordinatedPartition<GroupCoordinatorShard, GroupEvent, GroupEffect> {
   readonly #delayed = new DelayedRequests();
+  readonly #watchMember: (member: WatchedMember) => void;
+
+  constructor(
+    partition: ReadablePartition,
+    leaderEpoch: number,
+    options: CoordinatedPartitionOptions,
+    watchMember: (member: WatchedMember) => void,
+  ) {
+    super(partition, leaderEpoch, options);
+    this.#watchMember = watchMember;
+  }
 
   handleRequest<T extends GroupRequestType>(
     type: T,
@@ -77,6 +94,9 @@ export class GroupPartition extends CoordinatedPartition<GroupCoordinatorShard, 
         this.append(records, { compression, ...producer }, (errorCode) => ({ type: 'appended', appendId, errorCode }));
         return;
       }
+      case 'watch-member':
+        this.#watchMember(effect.member);
+        return;
       case 'log':
         this.log[effect.level](effect.message, effect.fields);
     }

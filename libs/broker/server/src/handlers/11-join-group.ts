@@ -13,9 +13,10 @@ const SKIPPED_ASSIGNMENT_FROM = 9;
 
 export const joinGroup = defineHandler(
   apis.joinGroup,
-  ({ groups, metadata, random }) =>
+  ({ groups, memberWatches, metadata, random }) =>
     (request, context, respond) => {
       const { apiVersion } = context;
+      memberWatches.onJoin(request, context);
       groups.handleRequest(
         'join',
         {

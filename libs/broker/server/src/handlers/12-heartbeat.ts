@@ -8,8 +8,10 @@ export const heartbeat = defineHandler(
     (request, context, respond) => {
       groups.handleRequest('heartbeat', { ...request, clusterTopics: metadata.image.topics }, ({ errorCode }) => {
         const isMember = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
-        if (request.livenessPort === 0) memberWatches.forget(request);
-        else if (isMember) memberWatches.onHeartbeat(request, { host: context.clientHost, port: request.livenessPort });
+        const { livenessPort: port, heartbeatIntervalMs } = request;
+        // A static member announces a clean stop with a heartbeat that has neither a port nor a valid generation.
+        if (port === 0) memberWatches.onCleanStop(request);
+        else if (isMember) memberWatches.onHeartbeat(request, { port, heartbeatIntervalMs }, context);
         respond({ errorCode });
       });
     },

@@ -12,6 +12,7 @@ import { BROKERS, CONTROLLER, SeatsCluster, SESSION_MS } from '../testing/seats-
 const FAILOVER_MS = 400;
 const HEARTBEAT_MS = 500;
 const COMBINED = { voters: [1, 2, 3] };
+const CONTROLLER_PEER = { id: CONTROLLER, host: 'memory', port: controllerPort(CONTROLLER) };
 
 async function settledCluster(options: Partial<MemoryClusterOptions> = {}, replicas: readonly number[] = BROKERS) {
   const cluster = await new SeatsCluster(options).startAll(replicas, { 'min.insync.replicas': '2' });
@@ -27,6 +28,19 @@ async function timeOf(cluster: SeatsCluster, action: () => Promise<unknown>): Pr
 
 function fences(cluster: SeatsCluster): readonly unknown[] {
   return cluster.nodes.flatMap(({ id }) => cluster.messages(id)).filter((text) => String(text).startsWith('Fencing'));
+}
+
+function channelOf({ network, clock }: SeatsCluster) {
+  return peerChannel({ name: 'test', clientId: 'test', network, clock, timers: clock, log: silentLogger });
+}
+
+/** The proxies in front of the listeners of these nodes are away for a second. */
+async function restartProxies(cluster: SeatsCluster, ids: readonly number[]): Promise<void> {
+  for (const id of ids) cluster.cuts.refusing.add(id);
+  cluster.cuts.reset((_from, to) => ids.includes(to));
+  await cluster.advance(1000);
+  cluster.cuts.refusing.clear();
+  await cluster.advance(SESSION_MS);
 }
 
 function resetAll(cluster: SeatsCluster, id: number): void {
@@ -93,7 +107,41 @@ it.each([0, 125, 250, 375])(
   },
 );
 
+it.each([
+  ['is closed at once', 0],
+  ['is closed later', 300],
+])('F20: a late heartbeat does not unfence a crashed broker, if its connection %s', async (_when, openMs) => {
+  await using cluster = await settledCluster();
+  const brokerEpoch = cluster.registration(1)?.epoch ?? -1;
+  cluster.kill(1);
+  await cluster.nextLeader(1);
+  const channel = channelOf(cluster);
+  const request = {
+    brokerId: 1,
+    brokerEpoch,
+    currentMetadataOffset: cluster.image.lastOffset,
+    wantFence: false,
+    wantShutDown: false,
+  };
+  const outcome = new Promise((done) =>
+    channel.send(CONTROLLER_PEER, apis.brokerHeartbeat, 1, request, { timeoutMs: 1000 }, done),
+  );
+  expect(await cluster.wait(outcome)).toMatchObject({ response: { errorCode: 0, isFenced: true } });
+  await cluster.advance(openMs);
+  channel.close();
+  await cluster.advance(SESSION_MS);
+  expect(cluster.registration(1)?.fenced).toBe(true);
+  expect(fences(cluster)).toEqual([CRASH_MESSAGE]);
+});
+
 describe('F20: a new process of a broker', () => {
+  it.each([1, 2, 3])('registers at once at a controller that has not seen the old one end, seed %i', async (seed) => {
+    await using cluster = await settledCluster({ ...COMBINED, seed });
+    for (const id of BROKERS) cluster.kill(id);
+    await cluster.start(BROKERS);
+    expect(BROKERS.flatMap((id) => cluster.messages(id))).not.toContain('Rejected broker registration');
+  });
+
   it('registers at once, even if it listens before the controller has checked its address', async () => {
     await using cluster = await settledCluster();
     cluster.kill(1);
@@ -111,12 +159,12 @@ describe('F20: a new process of a broker', () => {
       logDirs,
       features,
     };
-    const { network, clock } = cluster;
-    const channel = peerChannel({ name: 'copy', clientId: 'copy', network, clock, timers: clock, log: silentLogger });
-    const peer = { id: CONTROLLER, host: 'memory', port: controllerPort(CONTROLLER) };
+    const channel = channelOf(cluster);
     const register = () =>
       cluster.wait(
-        new Promise((done) => channel.send(peer, apis.brokerRegistration, 4, request, { timeoutMs: 1000 }, done)),
+        new Promise((done) =>
+          channel.send(CONTROLLER_PEER, apis.brokerRegistration, 4, request, { timeoutMs: 1000 }, done),
+        ),
       );
     const rejected = { response: { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION } };
     expect(await register()).toMatchObject(rejected);
@@ -139,7 +187,6 @@ describe('R14: a living broker keeps its session', () => {
         cluster.cuts.reset((from) => from === 1);
       },
     ],
-    ['is cut off', (cluster) => cluster.cuts.isolate(1, [2, 3, CONTROLLER])],
   ] as [string, (cluster: SeatsCluster) => unknown][])('until its timeout if it %s', async (_what, disturb) => {
     await using cluster = await settledCluster();
     cluster.pause(1);
@@ -161,10 +208,23 @@ describe('R14: a living broker keeps its session', () => {
     await using cluster = await settledCluster();
     cluster.cuts.silent.add(1);
     cluster.cuts.reset((_from, to) => to === 1);
-    await cluster.advance(HEARTBEAT_MS * 2);
+    await cluster.advance(HEARTBEAT_MS * 3);
     // The heartbeats since then have refuted the evidence.
     cluster.cuts.reset((from) => from === 1);
     await cluster.advance(SESSION_MS);
+    expect(fences(cluster)).toEqual([]);
+  });
+
+  it.each([{}, COMBINED])('if the proxy in front of each node restarts in turn: %j', async (options) => {
+    await using cluster = await settledCluster(options);
+    for (let round = 0; round < 2; round += 1) await restartProxies(cluster, [cluster.quorum(1).leader.id]);
+    for (const id of BROKERS) await restartProxies(cluster, [id]);
+    expect(fences(cluster)).toEqual([]);
+  });
+
+  it.each([{}, COMBINED])('if the proxies in front of all nodes restart together: %j', async (options) => {
+    await using cluster = await settledCluster(options);
+    await restartProxies(cluster, [...BROKERS, CONTROLLER]);
     expect(fences(cluster)).toEqual([]);
   });
 

@@ -32,6 +32,16 @@ import { TlsAcceptor } from './tls-acceptor.ts';
 /** Responses up to this total size are concatenated, which is cheaper than a vectored write. */
 const MAX_CONCATENATED_BYTES = 16_384;
 
+/** The shortest times that kernels allow. */
+const KEEP_ALIVE = { enable: true, initialDelay: 1000, interval: 1000, count: 1 };
+/** A connection that times out reports the last ICMP error instead, if there was one. */
+const TIMEOUT_CODES: ReadonlySet<string | undefined> = new Set([
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'EHOSTDOWN',
+]);
+
 const NOTHING = new Uint8Array(0);
 
 type Open = (accepted: Socket, receiver: ByteReceiver) => ByteStream;
@@ -45,7 +55,7 @@ export const nodeNetwork: Network = {
   connect,
 };
 
-function connect({ host, port, tls }: ConnectAddress, receiver: ConnectingReceiver): ByteStream {
+function connect({ host, port, tls, keepAlive }: ConnectAddress, receiver: ConnectingReceiver): ByteStream {
   const options: TcpNetConnectOpts = {
     host,
     port,
@@ -60,6 +70,7 @@ function connect({ host, port, tls }: ConnectAddress, receiver: ConnectingReceiv
     },
   };
   const socket = tls === undefined ? connectSocket(options) : connectTls({ ...options, ...tlsOptions(host, tls) });
+  if (keepAlive === true) socket.once('connect', () => socket.setKeepAlive(KEEP_ALIVE));
   return new OutgoingStream(socket, receiver);
 }
 
@@ -237,9 +248,9 @@ class OutgoingStream extends SocketStream {
   constructor(socket: Socket, receiver: ConnectingReceiver) {
     const status = { isOver: false };
     let hasConnected = false;
-    let reason = 'the connection was closed';
+    let failure: NodeJS.ErrnoException | undefined;
     socket.on('error', (error) => {
-      reason = error.message;
+      failure = error;
     });
     socket.once(socket instanceof TLSSocket ? 'secureConnect' : 'connect', () => {
       hasConnected = true;
@@ -250,8 +261,8 @@ class OutgoingStream extends SocketStream {
         if (status.isOver) return;
         status.isOver = true;
         socket.destroy();
-        if (hasConnected) receiver.ended();
-        else receiver.refused(reason);
+        if (hasConnected) receiver.ended(TIMEOUT_CODES.has(failure?.code));
+        else receiver.refused(failure?.message ?? 'the connection was closed', failure?.code);
       },
     });
     this.#status = status;

@@ -52,9 +52,9 @@ export interface QuorumMemberOptions {
 
 export class QuorumMember {
   readonly quorum: RaftManager;
+  readonly crashes: CrashDetector;
   readonly #options: QuorumMemberOptions;
   readonly #network: PeerNetwork;
-  readonly #crashes: CrashDetector;
   readonly #controller: ActiveControllerService | null = null;
   readonly #localController: LocalController | null = null;
   readonly #server: SocketServer | null = null;
@@ -78,15 +78,15 @@ export class QuorumMember {
       },
       fatal,
     });
-    this.#crashes = new CrashDetector({ ...ports, quorum: this.quorum, config });
-    this.#crashes.onEnded((nodeId) => this.quorum.handleCrash(nodeId));
+    this.crashes = new CrashDetector({ ...ports, quorum: this.quorum, config });
+    this.crashes.onFailure((nodeId) => this.quorum.handleCrash(nodeId));
     const { isController, controllerListeners } = nodeRoles(values);
     if (!isController) return;
     const { schema } = topicCreation;
     this.#controller = new ActiveControllerService({
       ...ports,
       quorum: this.quorum,
-      crashes: this.#crashes,
+      crashes: this.crashes,
       config,
       schema,
       log,
@@ -137,14 +137,14 @@ export class QuorumMember {
   async start(): Promise<readonly BoundListener[]> {
     const bound = (await this.#server?.listen()) ?? [];
     this.quorum.start();
-    this.#crashes.start();
+    this.crashes.start();
     this.#server?.serve();
     return bound;
   }
 
   async stop(): Promise<void> {
     await new Promise<void>((resolve) => this.quorum.stop(resolve));
-    this.#crashes.stop();
+    this.crashes.stop();
     this.#controller?.stop();
     const server = this.#server;
     if (server === null) return;
@@ -156,7 +156,7 @@ export class QuorumMember {
     this.#server?.stopAccepting();
     this.#server?.closeAll();
     this.quorum.abandon();
-    this.#crashes.stop();
+    this.crashes.stop();
     this.#controller?.stop();
   }
 }

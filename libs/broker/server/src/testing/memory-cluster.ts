@@ -56,7 +56,7 @@ export class MemoryCluster implements AsyncDisposable {
   readonly turns = new ManualTurns();
   readonly network = new MemoryNetwork(this.turns);
   /** Directions between nodes that are cut; initially none. */
-  readonly cuts = new NetworkCuts();
+  readonly cuts = new NetworkCuts(this.clock);
   readonly #nodes = new Map<number, MemoryNode>();
   readonly #options: MemoryClusterOptions;
   readonly #random: SeededRandom;

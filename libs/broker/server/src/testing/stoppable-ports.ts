@@ -98,7 +98,7 @@ export class StoppablePorts {
         const gated: ConnectingReceiver = {
           ...this.#receiver(receiver, end),
           connected: () => this.#runWhileOpen(end, () => receiver.connected()),
-          refused: (reason) => this.#runWhileOpen(end, () => receiver.refused(reason)),
+          refused: (reason, code) => this.#runWhileOpen(end, () => receiver.refused(reason, code)),
         };
         return this.#stream(inner.connect(address, gated), end);
       },
@@ -133,7 +133,7 @@ export class StoppablePorts {
         const bytes = Uint8Array.from(memory.subarray(0, length));
         run(() => receiver.received(bytes, length));
       },
-      ended: () => run(() => receiver.ended()),
+      ended: (hasTimedOut) => run(() => receiver.ended(hasTimedOut)),
     };
   }
 

@@ -28,7 +28,7 @@ export function connectInMemory(
     closed: (reason) => {
       if (isDestroyed) return;
       if (isConnected) receiver.ended();
-      else receiver.refused(reason?.message ?? 'the connection was closed');
+      else receiver.refused(reason?.message ?? 'the connection was closed', 'ECONNREFUSED');
     },
   });
   return {

@@ -45,7 +45,7 @@ export class ControllerHarness {
     const { quorum, schema, clock, random } = this;
     const options = {
       quorum,
-      crashes: { onEnded: () => {}, stateOf: () => 'unknown' as const, signOfLife: () => {} },
+      crashes: { onFailure: () => {}, watchOf: () => undefined },
       config,
       schema,
       clock,

@@ -11,6 +11,8 @@ const ONE_REPLICA = {
   'offsets.topic.num.partitions': '5',
 };
 
+const NO_OTHER_NODES = { areAllDisconnected: false, reachMajority: () => () => {} };
+
 export interface LogLine {
   readonly level: string;
   readonly msg: string;
@@ -71,7 +73,12 @@ export class GroupBroker extends MemoryBroker {
       autoTopicCreationManager,
     };
     const groups = new GroupCoordinator(options);
-    const memberWatches = new MemberWatches({ clock, timers: clock, network: new MemoryNetwork(turns), groups });
+    const memberWatches = new MemberWatches({
+      ...options,
+      network: new MemoryNetwork(turns),
+      groups,
+      otherNodes: NO_OTHER_NODES,
+    });
     Object.assign(this.services, { ...options, groups, memberWatches });
     groups.start();
     return groups;

@@ -60,10 +60,10 @@ export class PeerNetwork {
   ): ByteStream {
     const [outgoing, incoming] = [new DelayLine(timers), new DelayLine(timers)];
     const sent: SentRequest[] = [];
-    const end = (): void => {
+    const end = (hasTimedOut = false): void => {
       incoming.close();
       stream.destroy();
-      receiver.ended();
+      receiver.ended(hasTimedOut);
     };
     const splitter = new FrameSplitter((frame) => {
       const request = sent.shift() as SentRequest;
@@ -78,7 +78,7 @@ export class PeerNetwork {
     const stream = network.connect(address, {
       ...receiver,
       received: (memory, length) => splitter.receive(memory, length),
-      ended: () => incoming.pass(0, end),
+      ended: (hasTimedOut) => incoming.pass(0, () => end(hasTimedOut)),
     });
     return {
       ...stream,
