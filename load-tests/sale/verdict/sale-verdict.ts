@@ -1,6 +1,6 @@
 /** Turns the audit of a sale into a verdict. Pure. */
 import { isLive, OUTCOME_UNKNOWN } from '@seatlog/booking';
-import { audit, type AuditFacts, repairedLosses, type Rule, type Violation } from '@seatlog/audit';
+import { audit, type AuditFacts, type Rule, type Violation } from '@seatlog/audit';
 import type { Settings } from '../../run/plan/settings.ts';
 import type { FaultRecord, Measurement } from '../../run/run-folder/attempt.ts';
 import { expectedOutcome } from '../../faults/checks/expected-outcome.ts';
@@ -75,7 +75,7 @@ function suspendedRules({ mode, guards }: Settings, lost: Expectation): readonly
 /** An order is lost if it was accepted and the log does not have it. With mode=sync, the database takes the log's place. */
 export function saleVerdict(facts: AuditFacts, settings: Settings): Checked {
   const expected = expectations(settings);
-  const violations = [...audit(facts).violations, ...repairedLosses(facts)];
+  const { violations } = audit(facts);
   const waiting = new Set(violations.flatMap(({ rule, ids }) => (rule === 'order-waiting' ? (ids[0] ?? []) : [])));
   const suspended = [...suspendedRules(settings, expected.lost), ...(waiting.size > 0 ? rulesOfIdleShop : [])];
   const waitsForOperator = waitsForOperatorIn(facts);

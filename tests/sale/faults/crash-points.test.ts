@@ -15,7 +15,7 @@ import { longUnless } from '../../long-run.ts';
 import { runCrashRound } from './crash-round.ts';
 import { type CrashRound, replayVariables, roundsFor, fixedRounds, sampleOfRounds } from './crash-rounds.ts';
 import { saleSize } from './running-sale.ts';
-import { SaleStack } from './sale-stack.ts';
+import { besidesRejectedLosses, SaleStack } from './sale-stack.ts';
 import { Shop } from './shop.ts';
 import { kill, restartVictim, victimPlan, viewers } from './victims.ts';
 
@@ -94,7 +94,8 @@ function testRounds(ofStack: readonly (readonly [index: number, round: CrashRoun
 
       if (signal === 'SIGKILL') expect(exit.signal).toBe('SIGKILL');
       expect(report.unexpectedExits).toEqual([]);
-      expect(violations).toEqual([]);
+      expect(victim === 'broker-emptied' ? besidesRejectedLosses(violations) : violations).toEqual([]);
+      expect(violations.length).toBeLessThanOrEqual(report.incomplete);
       expect(report.refunded).toBe(report.cancelled + report.rejected + report.paidTwice);
       expect(report.cancelled).toBeGreaterThanOrEqual(saleSize.cancellations);
       expect(report.accepted).toBeGreaterThan(saleSize.buyers);
@@ -115,7 +116,8 @@ function testRounds(ofStack: readonly (readonly [index: number, round: CrashRoun
 
   it('P13: ends with money that adds up at the provider, and no open authorization', TEST_OPTIONS, async () => {
     const { violations, money } = await stack.auditAfterReconciliation();
-    expect(violations).toEqual([]);
+    const hasLostLog = ofStack.some(([, { victim }]) => victim === 'broker-emptied');
+    expect(hasLostLog ? besidesRejectedLosses(violations) : violations).toEqual([]);
     expect(money).toHaveLength(ofStack.length);
     for (const { captured, refunded, sold } of money) expect([captured - refunded, refunded > 0]).toEqual([sold, true]);
   });

@@ -58,6 +58,11 @@ const SECTIONS = [
 const sumOfOffsets = (positions: readonly { readonly offset: number | null }[]): number =>
   positions.reduce((sum, { offset }) => sum + (offset ?? 0), 0);
 
+/** Leaves out the orders that the log has lost. A test that empties the brokers expects them. */
+export function besidesRejectedLosses(violations: AuditReport['violations']): AuditReport['violations'] {
+  return violations.filter(({ rule }) => rule !== 'accepted-not-in-log');
+}
+
 export class SaleStack implements AsyncDisposable {
   readonly #folder: string;
   readonly #stack: Stack;
@@ -214,8 +219,9 @@ export class SaleStack implements AsyncDisposable {
     for (;;) {
       const report = audit((await collectWhenIdle(this.endpoints, journal)).facts);
       deadline ??= performance.now() + RECONCILIATION_TIMEOUT_MS;
-      const otherViolations = report.violations.filter(({ rule }) => rule !== 'redis-differs');
-      if (report.ok || otherViolations.length > 0 || performance.now() > deadline) return report;
+      const violations = besidesRejectedLosses(report.violations);
+      const isFinal = violations.length === 0 || violations.some(({ rule }) => rule !== 'redis-differs');
+      if (isFinal || performance.now() > deadline) return report;
       await new Promise((resolve) => setTimeout(resolve, 250));
     }
   }
@@ -229,12 +235,12 @@ export class SaleStack implements AsyncDisposable {
     const auditStrictly = async () => audit(await collectFacts({ ...this.endpoints, orphanGraceMs: 0 }, null));
     await waitUntilIdle(this.endpoints);
     const report = await auditStrictly();
-    if (report.ok) return report;
+    if (besidesRejectedLosses(report.violations).length === 0) return report;
     await this.startAnother('fulfilment', 'fulfilment-2', overrides);
     return until('a clean audit', async () => {
       await waitUntilIdle(this.endpoints);
       const later = await auditStrictly();
-      return later.ok && later;
+      return besidesRejectedLosses(later.violations).length === 0 && later;
     }).catch(auditStrictly);
   }
 

@@ -6,7 +6,7 @@ import { isLive } from '@seatlog/booking';
 import { checkAcceptance } from './checks/acceptance.ts';
 import { checkLeftovers } from './checks/leftovers.ts';
 import { checkLogOrder } from './checks/log-order.ts';
-import { checkLostOrders, lostOrderWarnings } from './checks/lost-orders.ts';
+import { checkLostOrders } from './checks/lost-orders.ts';
 import { checkMoney, type MoneyFigures, moneyFigures, moneyWarnings } from './checks/money.ts';
 import { checkOrders } from './checks/orders.ts';
 import { checkPayments } from './checks/payments.ts';
@@ -62,7 +62,7 @@ export function audit(facts: AuditFacts): AuditReport {
   const lostAt = facts.database.logLosses?.at(-1)?.noticedAt.toISOString();
   if (lostAt !== undefined)
     unchecked.push(`The log lacks records from before ${lostAt}, so those orders were not compared with it.`);
-  const warnings = [...unchecked, ...lostOrderWarnings(facts), ...moneyWarnings(facts)];
+  const warnings = [...unchecked, ...moneyWarnings(facts)];
   return { ok: violations.length === 0, figures: figuresOf(facts), money: moneyFigures(facts), warnings, violations };
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { audit } from '../audit.ts';
 import type { AuditFacts } from '../facts.ts';
 import { EVENT_ID, factsOf } from '../testing/sale.ts';
-import { checkLostOrders, lostOrderWarnings, repairedLosses } from './lost-orders.ts';
+import { checkLostOrders } from './lost-orders.ts';
 
 const sale = factsOf({
   seatCount: 2,
@@ -37,21 +37,24 @@ it.each([
   ['is half gone', shop([], records.slice(0, 1)), ['accepted-lost']],
   ['was deleted before a worker read it', shop([], [], 2), ['accepted-lost']],
   ['is gone, and was rejected for that', shop(rejected, []), ['accepted-not-in-log']],
+  ['was deleted, and was rejected for that', shop(rejected, [], 2), ['accepted-not-in-log']],
 ])('without a journal, an accepted order that %s', (_, facts, expected) => {
   expect(checkLostOrders(facts).map(({ rule }) => rule)).toEqual(expected);
   expect(audit(facts).violations).toEqual(expect.arrayContaining([...checkLostOrders(facts)]));
 });
 
-it('only warns of the rejections that have repaired a known loss', () => {
-  const facts = shop(rejected, [], 2);
-  expect(checkLostOrders(facts)).toEqual([]);
-  expect(lostOrderWarnings(facts)).toEqual([expect.stringMatching(/^1 accepted order was rejected/)]);
+it('fails the audit also if the workers have noticed the loss, and have rejected the order', () => {
+  const facts = shop(rejected, []);
+  const logLosses = [{ noticedAt: new Date(0), isRepaired: true }];
+  expect(audit({ ...facts, database: { ...facts.database, logLosses } })).toMatchObject({
+    ok: false,
+    violations: expect.arrayContaining([expect.objectContaining({ rule: 'accepted-not-in-log' })]),
+  });
 });
 
 it('finds those rejections with a journal too, and counts a repeated request once', () => {
   const journal = [...sale.journal!, ...sale.journal!];
   const facts = { ...shop(rejected, [], 2), accepted: [], journal };
-  expect(repairedLosses(facts)).toMatchObject([{ ids: [order.orderId, ...order.reservationIds] }]);
-  expect(lostOrderWarnings(facts)).toHaveLength(1);
-  expect(repairedLosses({ ...shop(reservations, [], 2), accepted: [], journal })).toEqual([]);
+  expect(checkLostOrders(facts)).toMatchObject([{ ids: [order.orderId, ...order.reservationIds] }]);
+  expect(checkLostOrders({ ...shop(reservations, [], 2), accepted: [], journal })).toEqual([]);
 });

@@ -11,24 +11,19 @@ interface LostOrder {
   readonly isRejected: boolean;
 }
 
+/** A worker's rejection frees the seats of a lost order, but its buyer has still lost it. */
 export function checkLostOrders(facts: AuditFacts): readonly Violation[] {
-  const isExplained = lacksRecords(facts);
-  return findLostOrders(facts, facts.accepted ?? [])
-    .filter(({ isRejected }) => !isRejected || !isExplained)
-    .map(violationOf);
+  return [...findLostOrders(facts, facts.accepted ?? []).map(violationOf), ...repairedLosses(facts)];
 }
 
-/**
- * The accepted orders, also those in the journal, that a worker has rejected to repair a known loss. The audit only warns
- * of them, but their buyers have still lost them.
- */
+/** The orders of the journal that a worker has rejected after a known loss. `checkAcceptance` finds the other lost ones. */
 export function repairedLosses(facts: AuditFacts): readonly Violation[] {
   if (!lacksRecords(facts)) return [];
   const ofJournal = (facts.journal ?? []).flatMap((entry) =>
     entry.request === 'reserve' && entry.outcome.type === 'accepted' ? { ...entry, ...entry.outcome } : [],
   );
   // The API accepts a repeated request again, with the same order.
-  const accepted = new Map([...(facts.accepted ?? []), ...ofJournal].map((order) => [order.orderId, order]));
+  const accepted = new Map(ofJournal.map((order) => [order.orderId, order]));
   return findLostOrders(facts, [...accepted.values()])
     .filter(({ isRejected }) => isRejected)
     .map(violationOf);
@@ -41,14 +36,6 @@ function violationOf({ orderId, missing, isRejected }: LostOrder): Violation {
     : violation('accepted-lost', `Order ${orderId} was accepted, but neither the log nor the database has it`, ids);
 }
 
-export function lostOrderWarnings(facts: AuditFacts): readonly string[] {
-  const count = repairedLosses(facts).length;
-  if (count === 0) return [];
-  const orders = count === 1 ? '1 accepted order was' : `${count} accepted orders were`;
-  return [`${orders} rejected, because the log had lost or deleted records that the database lacked.`];
-}
-
-/** After such a loss, the rejection is the repair that `seatlog recover` waits for. */
 function lacksRecords({ database, log }: AuditFacts): boolean {
   return (database.logLosses ?? []).length > 0 || log.firstOffsets.values().some((offset) => offset > 0);
 }
