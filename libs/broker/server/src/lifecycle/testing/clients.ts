@@ -3,8 +3,8 @@
  *
  * - Idempotent producers with acks=all. Their acknowledged records are committed, in the order in which they were sent.
  * - In some seeds, a producer with acks=1, whose records let the logs diverge.
- * - A consumer group whose members come and go. It reads only committed records, and in the end
- *   has read all of them and has one owner for each partition.
+ * - A consumer group whose members come and go. It reads only committed records, and commits only what it has read. In
+ *   the end it has read and committed all of them, and has one owner for each partition. A new member continues there.
  */
 import assert from 'node:assert/strict';
 import type { Consumer, Producer } from '@seatlog/kafka-client';
@@ -32,6 +32,8 @@ export class Clients {
   acknowledged = 0;
   isWriting = true;
   writesInFlight = 0;
+  /** By partition: no member may read below this offset. */
+  #resumeOffsets: readonly number[] = [];
   readonly #cluster: TransactionCluster;
   readonly #checker: ClusterChecker;
   readonly #random: SeededRandom;
@@ -70,6 +72,21 @@ export class Clients {
     return owned.sort((one, other) => one - other).join() === PARTITIONS.join();
   }
 
+  /** The ids of the members that use the consumer protocol. */
+  get memberIds(): readonly string[] {
+    if (this.#groupProtocol !== 'consumer') return [];
+    return [...this.#members.keys()].flatMap((member) => member.health().memberId ?? []);
+  }
+
+  /** All members leave, and a new one must continue at the offsets that they have committed. */
+  async replaceGroup(committedOffsets: readonly number[]): Promise<void> {
+    const members = [...this.#members.keys()];
+    this.#members.clear();
+    await Promise.allSettled(members.map((member) => member.close()));
+    this.#resumeOffsets = committedOffsets;
+    this.#addMember();
+  }
+
   /** The oldest member leaves or dies. */
   replaceMember(): void {
     const [oldest] = this.#members;
@@ -87,10 +104,12 @@ export class Clients {
     return (await Promise.all(PARTITIONS.map((partition) => this.#write(writer, partition)))).every(Boolean);
   }
 
-  hasGroupRead(partition: PartitionChecker): boolean {
-    const { history, startOffset } = partition;
+  hasGroupRead(partition: PartitionChecker, endOffset = Infinity): boolean {
+    const { history } = partition;
+    const startOffset = Math.max(partition.startOffset, partition.deletedEnd);
     return history
       .entries()
+      .filter(([offset]) => offset < endOffset)
       .every(
         ([offset, { value }]) => this.#readValues.has(value) || offset < startOffset || partition.isObsolete(offset),
       );
@@ -144,6 +163,10 @@ export class Clients {
         handler: ({ partition, offset, value: bytes }) => {
           const value = Buffer.from(bytes ?? []).toString();
           this.#readValues.add(value);
+          const resumeOffset = this.#resumeOffsets[partition] ?? 0;
+          this.#checker.attempt(() =>
+            assert(offset >= resumeOffset, `a new member continues at the committed offset: ${offset} of ${partition}`),
+          );
           this.#checker.checkSoon(`${TOPIC}-${partition}`, ({ history }) =>
             assert(
               history.get(offset)?.value === value,

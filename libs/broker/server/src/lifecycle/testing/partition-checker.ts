@@ -40,6 +40,8 @@ export class PartitionChecker {
   mayHaveDuplicates = false;
   /** A disk has a damaged batch below this offset. The checks do not read it, because the broker must find it itself. */
   damagedEnd = 0;
+  /** A replica has deleted the records below this offset, so consumers may have skipped them. */
+  deletedEnd = 0;
   /** The committed records by offset. */
   readonly history = new Map<number, StoredRecord>();
   readonly #brokers: ObservedBrokers;
@@ -68,6 +70,7 @@ export class PartitionChecker {
 
   check(broker: number, replica: ReadablePartition): void {
     const { isLeader, highWatermark, log } = replica;
+    this.deletedEnd = Math.max(this.deletedEnd, log.logStartOffset);
     this.#checkAppend(broker, replica);
     // A replica gets new metadata before the checker does, which then checks it again.
     if (replica.partitionEpoch > this.image.partitionEpoch) return;
@@ -91,7 +94,7 @@ export class PartitionChecker {
     const { leaderEpoch, replicas } = this.image;
     for (const id of previous.replicas) if (!replicas.includes(id)) this.#formerReplicas.add(id);
     if (this.mayHaveLostRecords || leaderEpoch !== previous.leaderEpoch) return;
-    this.#checkIsr(this.#lastCommittedOffset, this.name);
+    this.#checkIsr(this.lastCommittedOffset, this.name);
   }
 
   onBrokerEnd(broker: number): void {
@@ -119,7 +122,7 @@ export class PartitionChecker {
       isUndecidable || this.#replica(leader) === undefined || held.get(leader) === surviving,
       `an election keeps the committed records that any replica has: ${this.name} elects ${leader} from ${JSON.stringify([...held])}`,
     );
-    this.mayHaveLostRecords = isUndecidable || surviving < this.#lastCommittedOffset;
+    this.mayHaveLostRecords = isUndecidable || surviving < this.lastCommittedOffset;
   }
 
   /** R7: the leader waits for all ISR members that the controller knows, also if it has not heard of them yet. */
@@ -136,6 +139,10 @@ export class PartitionChecker {
   /** Whether compaction may remove the committed record. */
   isObsolete(offset: number): boolean {
     return offset < (this.#latestOffsets.get(this.history.get(offset)?.key ?? '') ?? -1);
+  }
+
+  get lastCommittedOffset(): number {
+    return Math.max(-1, ...this.#lastCommits.values());
   }
 
   /** The offset from which all running replicas have the records. */
@@ -169,10 +176,6 @@ export class PartitionChecker {
     }
   }
 
-  get #lastCommittedOffset(): number {
-    return Math.max(-1, ...this.#lastCommits.values());
-  }
-
   /** The last committed offset that a replica is known to have; -1 if there is none. */
   #lastHeldOffset(broker: number): number {
     const replica = this.#replica(broker);
@@ -181,7 +184,7 @@ export class PartitionChecker {
       const isIntact = !this.#brokers.lossyBrokers.has(broker) && !this.#formerReplicas.has(broker);
       return isIntact && this.damagedEnd === 0 ? (this.#offsetsAtEnd.get(broker) ?? -1) : -1;
     }
-    let offset = Math.min(this.#lastCommittedOffset, replica.logEndOffset - 1);
+    let offset = Math.min(this.lastCommittedOffset, replica.logEndOffset - 1);
     while (offset >= 0 && !this.#holds(replica, offset)) offset -= 1;
     return offset;
   }

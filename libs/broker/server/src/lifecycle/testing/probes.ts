@@ -11,17 +11,20 @@ import type { PeerChannel } from '../../network/peer-channel.ts';
 import { peerChannel } from '../../network/peer-connections.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
 import { clientPort, controllerPort, type MemoryCluster } from '../../testing/memory-cluster.ts';
-import { GROUP } from './clients.ts';
+import { fetchRequest } from '../../testing/requests.ts';
+import { type Clients, GROUP } from './clients.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
 import { PARTITIONS, pick, TOPIC } from './profile.ts';
 
 const OWN_GROUP = 'probes';
+const FUTURE_EPOCH = 1_000_000;
 const [LATEST, EARLIEST] = [-1, -2];
 
 export class Probes {
   /** Not that of the operator, whose requests would wait behind a commit. */
   readonly #channel: PeerChannel;
   readonly #checker: ClusterChecker;
+  readonly #clients: Clients;
   readonly #cluster: MemoryCluster;
   readonly #random: SeededRandom;
   readonly #producerIds = new Set<number>();
@@ -29,7 +32,7 @@ export class Probes {
   readonly #offsets = { sent: 0, acknowledged: -1 };
   #isBusy = false;
 
-  constructor(cluster: MemoryCluster, checker: ClusterChecker, random: SeededRandom) {
+  constructor(cluster: MemoryCluster, checker: ClusterChecker, clients: Clients, random: SeededRandom) {
     const { network, clock } = cluster;
     this.#cluster = cluster;
     this.#channel = peerChannel({
@@ -41,6 +44,7 @@ export class Probes {
       log: silentLogger,
     });
     this.#checker = checker;
+    this.#clients = clients;
     this.#random = random;
   }
 
@@ -49,11 +53,22 @@ export class Probes {
     if (this.#isBusy) return;
     this.#isBusy = true;
     this.#probeReplica(broker)
+      .then(() => this.#probeAsFollower())
       .then(() => this.#probeController(broker))
       .then(() => this.#probeProducerId(broker))
       .then(() => this.#probeCoordinator())
       .catch((error: unknown) => this.#checker.errors.push(error))
       .finally(() => (this.#isBusy = false));
+  }
+
+  /** Returns the offsets that the members have committed, by partition. Returns undefined if the coordinator has failed. */
+  async committedOffsets(): Promise<readonly number[] | undefined> {
+    const coordinator = this.#checker.partitions.get(`${GROUP_OFFSETS_TOPIC}-0`)?.image.leader ?? -1;
+    const topics = [{ name: TOPIC, partitionIndexes: PARTITIONS }];
+    const found = (await this.#ask(coordinator, apis.offsetFetch, 7, { groupId: GROUP, topics }))?.topics[0]
+      ?.partitions;
+    const isValid = found?.every(({ errorCode }) => errorCode === ErrorCode.NONE) === true;
+    return isValid ? found.map(({ committedOffset }) => committedOffset) : undefined;
   }
 
   async #probeReplica(broker: number): Promise<void> {
@@ -100,6 +115,28 @@ export class Probes {
       [fetched?.logStartOffset, fetched?.highWatermark],
       [logStartOffset, highWatermark],
       'its offsets in a fetch',
+    );
+  }
+
+  /** R25: acts as a follower that has missed an election. Its fetch would let the leader commit records that it lacks. */
+  async #probeAsFollower(): Promise<void> {
+    const partition = pick(this.#random, PARTITIONS);
+    const leader = this.#checker.partitions.get(`${TOPIC}-${partition}`)?.image.leader ?? -1;
+    const replica = this.#checker.replica(leader, TOPIC, partition);
+    const followers = replica?.replicas.filter((id) => id !== leader) ?? [];
+    if (replica === undefined || replica.leaderEpoch <= 0 || followers.length === 0) return;
+    const currentLeaderEpoch = this.#random.oneIn(2)
+      ? replica.leaderEpoch - 1
+      : this.#random.below(replica.leaderEpoch);
+    const request = fetchRequest(
+      TOPIC,
+      { partition, currentLeaderEpoch, fetchOffset: replica.logEndOffset },
+      { replicaId: pick(this.#random, followers) },
+    );
+    const fetched = (await this.#ask(leader, apis.fetch, 12, request))?.responses[0]?.partitions[0];
+    assert(
+      fetched?.errorCode !== ErrorCode.NONE,
+      `a follower with an old leader epoch is fenced: epoch ${currentLeaderEpoch} of ${TOPIC}-${partition} on broker ${leader}`,
     );
   }
 
@@ -160,6 +197,24 @@ export class Probes {
     offsets.sent += 1;
     if (await this.#commit(leader, OWN_GROUP, '', -1)) offsets.acknowledged = offsets.sent;
     await this.#probeGenerations(leader);
+    await this.#probeMembers(leader);
+  }
+
+  /** Checks the offsets of the real members, and commits in the name of one with an epoch that it has never had. */
+  async #probeMembers(broker: number): Promise<void> {
+    for (const [index, offset] of ((await this.committedOffsets()) ?? []).entries()) {
+      this.#checker.checkSoon(`${TOPIC}-${index}`, (partition) =>
+        assert(
+          offset <= partition.lastCommittedOffset + 1 && this.#clients.hasGroupRead(partition, offset),
+          `a group commits only what it has read: offset ${offset} of ${partition.name}`,
+        ),
+      );
+    }
+    const { memberIds } = this.#clients;
+    if (memberIds.length === 0) return;
+    const epoch = pick(this.#random, [0, FUTURE_EPOCH]);
+    const isAccepted = await this.#commit(broker, GROUP, pick(this.#random, memberIds), epoch);
+    assert(!isAccepted, `a member commits only with its own epoch: ${epoch}`);
   }
 
   /** Acts as a member that has been removed, or as a current member in a former generation. */

@@ -27,6 +27,8 @@ import { withChecks } from './request-checks.ts';
 const FAULTS_PER_SEED = 20;
 const PROBES_PER_FAULT = 3;
 const LAST_WRITE_ATTEMPTS = 5;
+/** Enough for the commit of a member in a repaired cluster, also on a slow disk. */
+const COMMIT_MS = 1000;
 const SAFE_DOWNGRADE = 2;
 const DEFECT = /"name":"(TypeError|RangeError|ReferenceError|AssertionError)"|LOG_INVARIANT_BROKEN/;
 
@@ -46,7 +48,7 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
   const checker = new ClusterChecker(cluster, profile, run.trace);
   const nemesis = new Nemesis(cluster, checker, clocks, profile, random, run.trace);
   const clients = new Clients(cluster, checker, profile, random, run.trace);
-  const probes = new Probes(cluster, checker, random);
+  const probes = new Probes(cluster, checker, clients, random);
   checker.quorum.observe(network, (check) => checker.attempt(check));
   const onRejection = (error: unknown): void => void checker.errors.push(error);
   process.on('unhandledRejection', onRejection);
@@ -70,7 +72,7 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
     requestFaults.isActive = false;
     network.isFaulty = false;
     clients.isWriting = false;
-    await converge(cluster, checker, nemesis, clients);
+    await converge(cluster, checker, nemesis, clients, probes);
   });
   return { ...result, events: checker.checks, acknowledged: clients.acknowledged };
 }
@@ -130,6 +132,7 @@ async function converge(
   checker: ClusterChecker,
   nemesis: Nemesis,
   clients: Clients,
+  probes: Probes,
 ): Promise<void> {
   const partitions = [...checker.partitions.values()];
   const until = (invariant: string, holds: () => boolean): Promise<void> =>
@@ -152,7 +155,19 @@ async function converge(
   for (const partition of partitions) partition.verifyReplicas();
   if (partitions.some(({ mayHaveLostRecords }) => mayHaveLostRecords)) return;
   await until('each partition has one owner in the group', () => clients.hasEachPartitionOneOwner);
-  await until('the group has read all records', () =>
-    partitions.every((partition) => partition.topic !== TOPIC || clients.hasGroupRead(partition)),
-  );
+  const read = partitions.filter(({ topic }) => topic === TOPIC);
+  const untilRead = (): Promise<void> =>
+    until('the group has read all records', () => read.every((partition) => clients.hasGroupRead(partition)));
+  await untilRead();
+  const endOffsets = (): readonly number[] => read.map(({ lastCommittedOffset }) => lastCommittedOffset + 1);
+  // A member does not repeat a commit that has failed, but commits again after its next record.
+  for (let attempt = 1; (await cluster.wait(probes.committedOffsets()))?.join() !== endOffsets().join(); attempt += 1) {
+    assert(attempt <= LAST_WRITE_ATTEMPTS, `the group commits all that it has read: ${endOffsets().join()}`);
+    await cluster.wait(clients.writeToAll());
+    await untilRead();
+    await cluster.advance(COMMIT_MS);
+  }
+  await cluster.wait(clients.replaceGroup(endOffsets()));
+  await cluster.wait(clients.writeToAll());
+  await untilRead();
 }
