@@ -141,7 +141,7 @@ x-tools: &tools
   REDIS_URL: &redis-url ${REDIS_URL:-redis://redis:6379}
   PAYMENT_SIMULATOR_URL: http://payment-simulator:8080
   SEATLOG_TARGET: http://booking-api:8080
-  SEATLOG_COMMAND: docker compose run --rm seatlog
+  SEATLOG_COMMAND: &seatlog-command docker compose run --rm seatlog
   STAGE_FOLDER: /var/lib/seatlog/stage
 
 x-after-provision: &after-provision
@@ -402,7 +402,9 @@ services:
       REPLICATION_FACTOR: ${REPLICATION_FACTOR:-3}
       RETRY_FOR_MS: 10m
       SEED_DEMO_EVENT: ${SEED_DEMO_EVENT:-true}
-      EVENTS_FOLDER: /var/lib/seatlog/events
+      # As in the service `seatlog`, because the log names the command that applies an edited file.
+      EVENTS_FOLDER: events
+      SEATLOG_COMMAND: *seatlog-command
       TOKEN_SECRET_FILE: /var/lib/seatlog/secrets/token.env
       OPERATOR_SECRET_FILE: /var/lib/seatlog/secrets/operator.env
       DOOR_SECRET_FILE: /var/lib/seatlog/secrets/door.env
@@ -412,7 +414,7 @@ services:
       # Without its overlay, a public shop would become a demo. With SHOP_HOST, this names a volume that does not exist, so
       # Compose refuses every command before it touches a container. The overlay replaces the entry.
       - ${SHOP_HOST:+SHOP_HOST-is-set-but-the-overlay-in-infra-public-is-missing.}secrets:/var/lib/seatlog/secrets
-      - ./events:/var/lib/seatlog/events:ro
+      - ./events:/app/events:ro
       - *passwords
     depends_on: &after-stores
       broker-1: { condition: service_healthy }

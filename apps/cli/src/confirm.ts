@@ -8,8 +8,9 @@ export async function confirm(context: Context, question: string, refusal = 'not
   if (!/^y(es)?$/i.test(answer)) throw new OperationError(refusal, 'answer yes, or add --yes');
 }
 
-export async function ask({ terminal: { stdin, stderr } }: Context, prompt: string): Promise<string> {
-  const terminal = createInterface({ input: stdin, output: stderr });
+export async function ask({ terminal: { stdin, stderr, signal } }: Context, prompt: string): Promise<string> {
+  // Outside raw mode, Ctrl-C stays a signal, and stops the whole command.
+  const terminal = createInterface({ input: stdin, output: stderr, terminal: false, signal });
   const answer = await new Promise<string>((resolve) => {
     // Ctrl-C and the end of the input close the terminal without an answer.
     terminal.once('close', () => resolve(''));

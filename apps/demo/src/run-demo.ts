@@ -18,7 +18,7 @@ import type { Simulated } from '@seatlog/view-contracts';
 import { ControlRoom } from './control-room/control-room.ts';
 import { SaleControls } from './control-room/sale-controls.ts';
 import { GhostBuyers } from './ghosts/ghost-buyers.ts';
-import { recordDemo } from './running-demo.ts';
+import { recordDemo, recordEventPaths } from './running-demo.ts';
 import { demoSettings, type SettingFlags } from './settings.ts';
 import { Stage } from './stage.ts';
 
@@ -32,6 +32,9 @@ export interface DemoOptions extends Omit<SettingFlags, 'eventIds'> {
   /** Settings of reservation-events. Default: as the topic has them. */
   readonly minIsr?: number | undefined;
   readonly partitions?: number | undefined;
+  /** The files and folders of `ownEvents`. */
+  readonly event?: readonly string[] | undefined;
+  readonly editEvents?: TicketingOptions['editEvents'];
   readonly ownEvents?: TicketingOptions['ownEvents'];
   readonly unreadableEvents?: TicketingOptions['unreadableEvents'];
   readonly restore?: TicketingOptions['restore'];
@@ -85,6 +88,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
     unreadableEvents: options.unreadableEvents,
+    editEvents: options.editEvents,
     restore: options.restore,
     rebuild: options.rebuild,
     paymentSimulator: { latencyMs: options.providerLatency ?? 0 },
@@ -100,6 +104,7 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   });
   await configureSale(stack, options);
   recordDemo(stack.dataDirectory);
+  recordEventPaths(stack.dataDirectory, options.event ?? []);
   processes.push(...supervise(stack, signal, printLog));
   const { controlRoom, ghostBuyers } = stage === null ? {} : openStage(stack, stage, processes, signal);
   // Their orders would bury those of the organiser. The shop's slider starts them.

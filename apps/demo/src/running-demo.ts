@@ -10,12 +10,23 @@ import { CommandError } from '@seatlog/runtime';
 import { readRunningStack, type StackEndpoints } from '@seatlog/ticketing-stack';
 
 const LATEST_DEMO = 'latest-demo';
+/** In the data directory. It has the arguments of `--event`, for `seatlog doctor`. */
+const EVENT_PATHS = 'event-paths.json';
 
 export function recordDemo(dataDirectory: string, parent = layoutDirectory('')): void {
   mkdirSync(parent, { recursive: true });
   const isInside = dirname(dataDirectory) === parent;
   writeFileSync(join(parent, LATEST_DEMO), isInside ? basename(dataDirectory) : dataDirectory);
   markFolder(parent);
+}
+
+export function recordEventPaths(dataDirectory: string, paths: readonly string[]): void {
+  writeFileSync(join(dataDirectory, EVENT_PATHS), JSON.stringify(paths.map((path) => resolve(path))));
+}
+
+export function readEventPaths(dataDirectory: string): string[] {
+  const file = join(dataDirectory, EVENT_PATHS);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as string[]) : [];
 }
 
 /** Returns none if `parent` is a copy, and the demo is that of its original. */

@@ -23,7 +23,9 @@ export const configurationSchema = z.object({
     ),
   EVENTS_FOLDER: field.path
     .optional()
-    .describe('Folder of event files. Each start applies them, and `doctor` compares them with their events.'),
+    .describe(
+      'Folder of event files. A start creates their new events. It names each file that differs from its event, and so does `doctor`.',
+    ),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),

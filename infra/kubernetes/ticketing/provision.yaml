@@ -52,6 +52,7 @@ spec:
               valueFrom: { secretKeyRef: { name: provision, key: sasl.jaas.config } }
             - { name: RETRY_FOR_MS, value: 10m }
             - { name: EVENTS_FOLDER, value: /var/lib/seatlog/events }
+            - { name: SEATLOG_COMMAND, value: kubectl exec -it deploy/seatlog -- seatlog }
           readinessProbe:
             exec: { command: [test, -e, /tmp/provisioned] }
             periodSeconds: 5

@@ -33,7 +33,7 @@ spec:
             - { name: SEATLOG_LAB_DIR, value: /var/lib/seatlog/backups/lab }
             - { name: BACKUP_FOLDER, value: /var/lib/seatlog/backups }
             - { name: EVENTS_FOLDER, value: /var/lib/seatlog/events }
-            - { name: SEATLOG_COMMAND, value: kubectl exec deploy/seatlog -- seatlog }
+            - { name: SEATLOG_COMMAND, value: kubectl exec -it deploy/seatlog -- seatlog }
           # An upgrade lets running commands end. The brackets keep the pattern from matching this command.
           lifecycle:
             preStop:

@@ -12,7 +12,7 @@ With PUBLIC_SHOP=true or DATABASE_URL, it also runs the checks of a public shop,
 the stores, the keys of the payment provider and the mail server. Give it the variables of all services.
 It visits a public shop at SHOP_URL, and checks the age of the daily backups in BACKUP_FOLDER.
 For that shop, or for the demo of these brokers, it names stuck work, dead letters and a lost database.
-It names each event file that differs from its event: those in EVENTS_FOLDER, or else those of the last start.
+It names each event file that differs from its event: those in EVENTS_FOLDER, or else those of the demo's --event.
 It names each broker, store and service whose clock is off by more than 2 s.`;
 const MARKS = { ok: '✓', warning: '!', failed: '✗' } as const;
 const RETRY_INTERVAL_MS = 1000;

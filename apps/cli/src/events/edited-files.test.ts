@@ -1,13 +1,14 @@
 // @module-tag long
-/** What a start and `doctor` make of an event file after `events apply`. */
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+/** What `demo --event` and `doctor` make of an event file that differs from its event. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
 import { readSeats } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
-import { readEventFile, readStartFiles } from '@seatlog/event-files';
 import { fixtureOfSuite, folderOfTest } from '@seatlog/local-stack/testing';
-import { applyAtStart, applyEventDefinitions } from '@seatlog/provisioning';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { Context } from '../context.ts';
+import { readOwnEvents } from '../demo/own-events.ts';
 import { runSeatlog, withBroker } from '../testing/run-seatlog.ts';
 
 const fixture = fixtureOfSuite(databaseFixture);
@@ -27,70 +28,55 @@ function write(folder: string, price: number, id = 'jazz'): string {
   return path;
 }
 
-async function apply(path: string, env: Record<string, string> = {}): Promise<void> {
-  const { code } = await runSeatlog(['events', 'apply', path], { env: { DATABASE_URL: fixture.url, ...env } });
-  expect(code).toBe(0);
+async function apply(path: string): Promise<void> {
+  expect((await runSeatlog(['events', 'apply', path], { env: { DATABASE_URL: fixture.url } })).code).toBe(0);
 }
 
-const changeInConsole = (price: number) => applyEventDefinitions(fixture.database, [readEventFile(write('x', price))]);
-
-/** Returns the price after the start. */
-async function start(folder = 'events'): Promise<number> {
-  const warn = (): void => {};
-  await applyAtStart(fixture.url, readStartFiles([join(root, folder)], warn), { warn });
-  return (await readSeats(fixture.database, 'jazz'))[0]!.price / 100;
+/** Does what the demo does before it creates the new events. Without an answer, there is no terminal. */
+async function review(answer?: string) {
+  const isTTY = answer !== undefined;
+  const stdin = Object.assign(Readable.from([answer ?? '']), { isTTY });
+  const stdout = Object.assign(new PassThrough(), { isTTY });
+  const stderr = new PassThrough();
+  const terminal = { stdin, stdout, stderr, env: {}, signal: new AbortController().signal };
+  const context = new Context(terminal, () => ({ format: 'text' }));
+  await readOwnEvents(context, [join(root, 'events')], { data: root }).editEvents?.(fixture.url);
+  return { shown: String(stderr.read() ?? ''), price: (await readSeats(fixture.database, 'jazz'))[0]!.price / 100 };
 }
 
-it.each([true, false])('E26: a start applies the next edit of an applied file (started before: %s)', async (hasRun) => {
-  const path = write('events', 30);
-  await (hasRun ? start() : apply(path));
-  for (const [applied, edited] of [
-    [35, 40],
-    [45, 40],
-  ] as const) {
-    await apply(write('events', applied));
-    // An equal copy changes nothing, so it does not take the event over.
-    await apply(write('copy', applied));
-    write('events', edited);
-    expect(await start()).toBe(edited);
-  }
-});
-
-it('E26: a start knows an applied file of EVENTS_FOLDER that it sees in another place', async () => {
-  write('mounted', 30);
-  await start('mounted');
-  await apply(write('events', 35), { EVENTS_FOLDER: join(root, 'events') });
+it('E26: the demo changes an event only if a terminal has seen the plan and agrees', async () => {
+  await apply(write('events', 30));
+  expect(await review('y\n')).toEqual({ shown: '', price: 30 });
   write('events', 40);
-  cpSync(join(root, 'events'), join(root, 'mounted'), { recursive: true });
-  expect(await start('mounted')).toBe(40);
+  writeFileSync(join(root, 'events', 'swing.yaml'), '[');
+  const shown = expect.stringMatching(/jazz.yaml would change jazz:.*from 30.00 to 40.00.*Apply the changes\?/s);
+  expect(await review()).toEqual({ shown: '', price: 30 });
+  for (const answer of ['', '\n', 'no\n']) expect(await review(answer)).toEqual({ shown, price: 30 });
+  expect(await review('y\n')).toEqual({ shown, price: 40 });
 });
 
-it.each([
-  ['another file', () => apply(write('copy', 50))],
-  ['the console', () => changeInConsole(50)],
-])('E26: a start keeps what %s has changed after a file was applied', async (_, change) => {
-  write('events', 30);
-  await start();
-  await apply(write('events', 35));
-  await change();
-  expect(await start()).toBe(50);
+it('T15: the demo does not ask during a replay', async () => {
+  await apply(write('events', 30));
   write('events', 40);
-  expect(await start()).toBe(50);
+  const setPending = (pending: string[]) => fixture.database.updateTable('recovery').set({ pending }).execute();
+  onTestFinished(async () => void (await setPending([])));
+  await setPending(['changes']);
+  expect(await review('y\n')).toEqual({ shown: '', price: 30 });
 });
 
-it('doctor names each file that differs from its event', async () => {
+it('doctor names each file that differs from its event, with the command', async () => {
   const { cluster, run } = await withBroker();
-  const doctor = async (env: Record<string, string> = {}) =>
-    (await run('doctor', { env: { BROKERS: cluster.bootstrapServers, DATABASE_URL: fixture.url, ...env } })).stdout;
-  write('events', 30);
-  await start();
+  const env = { BROKERS: cluster.bootstrapServers, DATABASE_URL: fixture.url, EVENTS_FOLDER: join(root, 'events') };
+  const doctor = async () => (await run('doctor', { env })).stdout;
+  await apply(write('events', 30));
   expect(await doctor()).toContain('✓ each event file agrees with its event');
-  await changeInConsole(50);
-  expect(await doctor()).toMatch(/! the file \S+jazz.yaml differs from the event jazz, .* from 50.00 to 30.00/);
+  await apply(write('copy', 50));
   write('events', 10, 'soul');
   writeFileSync(join(root, 'events', 'swing.yaml'), '[');
-  const named = (await doctor({ EVENTS_FOLDER: join(root, 'events') })).match(/^! .*\.yaml .*/gm);
-  expect(named).toEqual(
-    [/swing.yaml cannot be read/, /differs/, /soul.yaml is not in/].map((line) => expect.stringMatching(line)),
-  );
+  const lines = [
+    /swing.yaml cannot be read/,
+    /jazz.yaml differs from the event jazz, .* from 50.00 to 30.00.*\n.*seatlog events apply \S+jazz.yaml`/,
+    /soul.yaml is not in/,
+  ];
+  expect((await doctor()).match(/^! .*\.yaml .*\n.*/gm)).toEqual(lines.map((line) => expect.stringMatching(line)));
 });

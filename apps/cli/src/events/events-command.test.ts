@@ -27,7 +27,9 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   const on = (month: number) => ({ startsAt: `2999-0${month}-01 20:00` });
   const daysToCancel = async () =>
     ((await readEvent(stored.database, 'jazz'))!.refundableUntil.getTime() - Date.now()) / DAY_MS;
-  await apply(on(1));
+  expect(await apply(on(1), [], '')).toMatchObject({ code: 0, stderr: '' });
+  expect(await apply(on(2), [], '')).toMatchObject({ code: 1, stderr: expect.stringContaining('change startsAt') });
+  expect(await apply(on(2), [], 'y\n')).toMatchObject({ code: 0, stderr: expect.not.stringContaining('mail') });
   expect(await apply(on(2), [], '')).toMatchObject({ code: 0, stderr: '' });
   const orders = [1, 2].map((seat) => ({
     ...orderOf('ann', 1, seat),
@@ -43,7 +45,7 @@ it('E19: says how many buyers a move writes to, asks only a terminal, and reopen
   expect((await apply(on(3), ['--dry-run'], '')).stdout).toContain(note);
   for (const answer of ['\n', 'no\n', ''])
     expect(await apply(on(3), [], answer)).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
-  expect((await apply({ ...on(2), name: 'Soul' }, [], '')).code).toBe(0);
+  expect((await apply({ ...on(2), name: 'Soul' }, [], 'y\n')).code).toBe(0);
   expect(await countMails()).toBe(0);
   await apply({ ...on(2), venue: { name: 'Red Barn' } }, ['--yes'], '');
   expect(await countMails()).toBe(1);

@@ -26,7 +26,7 @@ export function addEventsCommand(program: CommandUnknownOpts, context: Context):
   withDatabase('apply', 'create or change events; if one has a problem, none is changed')
     .argument('<files...>', 'event files, or folders of them')
     .option('--dry-run', 'only print what would change, and how many buyers would get a mail')
-    .option('--yes', 'do not ask before an event with orders is moved; only a terminal is asked')
+    .option('--yes', 'do not ask before an existing event is changed; only a terminal is asked')
     .option('--json', 'print the result as one line of JSON')
     .action((files, options) => run(({ applyFiles }) => applyFiles(context, files, options)));
   withDatabase('list', 'list the events that are not over')

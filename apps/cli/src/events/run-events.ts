@@ -22,7 +22,7 @@ import {
   checkPlan,
   starterEvent,
 } from '@seatlog/event-files';
-import { applyEventDefinitions, type ApplyProgress, rememberApplied, summarizeEvent } from '@seatlog/provisioning';
+import { applyEventDefinitions, type ApplyProgress, summarizeEvent } from '@seatlog/provisioning';
 import { quoted, readInputFile, terminalText } from '@seatlog/runtime';
 import { formatVenueTime, performanceName, saleStateAt } from '@seatlog/seating-plans';
 import { endOf, labelOf } from '@seatlog/seating-plans/definitions';
@@ -30,7 +30,7 @@ import type { Context } from '../context.ts';
 import { counted } from '../counted.ts';
 import { OperationError, UsageError } from '../failures.ts';
 import { table } from '../table.ts';
-import { confirmMoves } from './confirm-moves.ts';
+import { canAsk, confirmChanges } from './confirm-changes.ts';
 import { findShop, requireEvent, type Shop, withDatabase } from '../shop-database.ts';
 
 /** A single wait is normal during a sale. */
@@ -124,15 +124,13 @@ export async function applyFiles(
       : await withDatabase(shop, async (database) => {
           const plan = () => applyEventDefinitions(database, events, { dryRun: true });
           if (dryRun) return plan();
-          if (options.yes !== true && options.json !== true) await confirmMoves(context, nameOf, plan);
-          const outcomes = await applyEventDefinitions(database, events, { onProgress }).catch((error: unknown) => {
+          const planned = canAsk(context) && options.yes !== true && options.json !== true ? await plan() : [];
+          if (planned.some(({ outcome }) => outcome === 'refused')) return planned;
+          await confirmChanges(context, events, planned);
+          return applyEventDefinitions(database, events, { onProgress }).catch((error: unknown) => {
             if (isStoring) context.note('Some changes may be stored. Run the command again to apply the rest.');
             throw error;
           });
-          const folder = context.terminal.env['EVENTS_FOLDER'];
-          const startFolder = folder && existsSync(folder) ? folder : undefined;
-          for (const file of events) await rememberApplied(database, file, startFolder);
-          return outcomes;
         });
   const refused = results.flatMap(({ eventId, refusals }) => refusals.map((refusal) => `${eventId}: ${refusal}`));
   const lines = results.flatMap(({ eventId, outcome, seats, changes, notes }) => {

@@ -64,7 +64,7 @@ export {
   SLOW_STATEMENT,
 } from './connection/database-error.ts';
 export { type BookingDatabase, openDatabase } from './connection/database.ts';
-export { allOf, anyOf, databaseNow, setsRevisions } from './connection/expressions.ts';
+export { anyOf, databaseNow, setsRevisions } from './connection/expressions.ts';
 export { Patience } from './connection/patience.ts';
 export { databaseTime, isReplaying, refuseDuringReplay } from './connection/replaying.ts';
 export { repositoryOf } from './connection/repository-of.ts';

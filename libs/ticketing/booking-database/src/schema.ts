@@ -223,6 +223,7 @@ export interface PackedHallsTable {
   file_digest: string | null;
 }
 
+/** Only release 0.16.0 uses this table and the next two. Drop them in the release that does not run beside it. */
 export interface LastEventFilesTable {
   event_id: string;
   event_created_at: Date;

@@ -9,8 +9,8 @@
  */
 export { applyAtStart, type StartFiles } from './events/apply-at-start.ts';
 export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-definitions.ts';
+export { describeDifference, type Difference } from './events/differences.ts';
 export { summarizeEvent } from './events/event-changes.ts';
-export { readStartPaths, rememberApplied } from './events/file-paths.ts';
 export { demoEvent, putEventsOnSale, putOnSale } from './events/put-on-sale.ts';
 export { type EventToSeed, type SectionToSeed, seedEvent } from './events/seed-event.ts';
 export { refuseExistingShop } from './existing-shop.ts';

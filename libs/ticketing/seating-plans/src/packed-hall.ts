@@ -23,8 +23,7 @@ type FullSeat = Omit<HallSeat, 'seatId' | 'seatLabel'> & { readonly seatLabel: s
 
 /**
  * A hall in a few kilobytes, so that a service can keep those of all events. Its prices are enough to sell its seats.
- * The database stores this form, so a change of it needs a migration that empties the tables `packed_halls` and
- * `last_event_files`.
+ * The database stores this form, so a change of it needs a migration that empties the table `packed_halls`.
  */
 export class PackedHall {
   /** Of the seats for sale. */

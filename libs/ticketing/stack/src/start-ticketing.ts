@@ -18,7 +18,7 @@ import {
   refuseExistingShop,
   type StartFiles,
 } from '@seatlog/provisioning';
-import { CommandError, inputAt, parseBoolean, trimSpaces } from '@seatlog/runtime';
+import { CommandError, inputAt, parseBoolean, terminalLines, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
 import type { EventDefinition, PackedEvent } from '@seatlog/seating-plans/definitions';
 import { checkExternalServices } from './external-services.ts';
@@ -33,10 +33,12 @@ const LOST_DATABASE = 'restore a backup with --restore, or add --rebuild to rebu
 export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores'> {
   /** Generated events to create unless they exist. Default: the events of the demo. */
   readonly events?: readonly EventToSeed[];
-  /** Events of files. A start creates them, or applies their edited files. */
+  /** Events of files. A start creates the new ones, and reports each file that differs from its event. */
   readonly ownEvents?: readonly (EventDefinition | PackedEvent)[] | undefined;
   /** Files that the start reports, and does not apply. */
   readonly unreadableEvents?: StartFiles['unreadable'];
+  /** Lets the user apply edited files. It runs before the new events are created. */
+  readonly editEvents?: ((databaseUrl: string) => Promise<void>) | undefined;
   /** Number of partitions of new topics. Existing topics are not changed. */
   readonly partitions?: number;
   /** The booking API warms up before it is ready, which takes seconds, and gets a larger share of the CPU. */
@@ -54,6 +56,7 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
     events,
     ownEvents: _ownEvents,
     unreadableEvents: _unreadableEvents,
+    editEvents,
     partitions,
     expectsCrowd = false,
     yieldsToGenerator,
@@ -99,7 +102,8 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
         const { databaseUrl } = endpoints;
         await restore?.(endpoints, dataDirectory);
         const isNewShop = isNewDatabase && !restores;
-        await applyOwnEvents(databaseUrl, options);
+        await editEvents?.(databaseUrl);
+        await createOwnEvents(databaseUrl, options);
         if (events === undefined) await putEventsOnSale(databaseUrl, readDemoEvents(), { onlyNew: true });
         for (const event of events ?? []) await putOnSale(databaseUrl, event);
         const { redisUrl } = stack.external ?? {};
@@ -119,20 +123,16 @@ async function refusePublicShop(databaseUrl: string): Promise<void> {
   }
 }
 
-async function applyOwnEvents(
+async function createOwnEvents(
   databaseUrl: string,
   { events, ownEvents = [], unreadableEvents = [], onProgress }: TicketingOptions,
 ): Promise<void> {
-  const report = (detail: string): void => onProgress?.({ step: 'events', state: 'started', detail });
   const warn = (message: string): void => {
     // A load test names its events, and cannot do without one of them.
     if (events !== undefined) throw new CommandError(message);
-    report(message);
+    onProgress?.({ step: 'events', state: 'started', detail: terminalLines(message) });
   };
-  const outcomes = await applyAtStart(databaseUrl, { events: ownEvents, unreadable: unreadableEvents }, { warn });
-  for (const { eventId, outcome, changes } of outcomes) {
-    if (outcome === 'changed') report(`${eventId}: its file is applied: ${changes.join(', ')}`);
-  }
+  await applyAtStart(databaseUrl, { events: ownEvents, unreadable: unreadableEvents }, { warn });
 }
 
 /** An external Redis keeps the sold seats of earlier demos, which would otherwise not be for sale. */

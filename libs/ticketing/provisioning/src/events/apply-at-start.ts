@@ -1,25 +1,20 @@
 /**
- * Applies the event files with which a shop starts. Unlike `seatlog events apply`, a start is not a decision about an
- * event. So it applies a file whole or not at all, never undoes another change, and fails for no file (E26).
+ * Creates the events of the files with which a shop starts. A start never changes an existing event, because nobody has seen
+ * the plan of that change. It reports each file that differs or is refused, and fails for no file (E26).
  */
 import { type BookingDatabase, DatabaseBehindError } from '@seatlog/booking-database';
 import type { EventOutcome } from '@seatlog/contracts';
 import { type EventDefinition, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
 import { applyEventDefinitions, type DefinitionOptions } from './apply-event-definitions.ts';
-import { isAsApplied, rememberStartFiles } from './file-paths.ts';
-import { isUntouched, rememberFile } from './last-files.ts';
+import { describeDifference } from './differences.ts';
 import { type EventPlan, planEvent } from './plan-event.ts';
 import { openForSeeding } from './put-on-sale.ts';
 
-interface WithPath {
-  /** Missing for an event that a program has made. */
-  readonly path?: string;
-}
-
 export interface StartFiles {
-  readonly events: readonly ((EventDefinition | PackedEvent) & WithPath)[];
+  /** An event that a program has made has no path. */
+  readonly events: readonly ((EventDefinition | PackedEvent) & { readonly path?: string })[];
   /** The id is the one that the file seems to have. */
-  readonly unreadable?: readonly ({ readonly eventId: string; readonly error: Error } & WithPath)[];
+  readonly unreadable?: readonly { readonly eventId: string; readonly error: Error }[];
 }
 
 export interface StartOptions extends Pick<DefinitionOptions, 'onProgress'> {
@@ -27,48 +22,38 @@ export interface StartOptions extends Pick<DefinitionOptions, 'onProgress'> {
   readonly warn: (message: string) => void;
 }
 
-/** Returns the outcomes of the files that it has applied. Requires the schema. */
+/** Returns the outcomes of the files that agree with their events afterwards. Requires the schema. */
 export async function applyAtStart(
   databaseUrl: string,
   { events, unreadable = [] }: StartFiles,
   { warn, onProgress }: StartOptions,
 ): Promise<EventOutcome[]> {
-  const skip = (eventId: string, reason: string): void => warn(`${eventId}: its file is not applied: ${reason}`);
-  for (const { eventId, error } of unreadable) skip(eventId, error.message);
+  for (const { eventId, error } of unreadable) warn(`${eventId}: its file cannot be read: ${error.message}`);
   await using database = openForSeeding(databaseUrl);
   const files = new Map(events.map((event) => [event.details.eventId, packEvent(event)]));
   const paths = new Map(events.map(({ details, path }) => [details.eventId, path]));
-  const plan: DefinitionOptions['plan'] = (reader, file) => planAtStart(reader, file, paths.get(file.details.eventId));
-  await rememberStartFiles(
-    database,
-    [...events, ...unreadable].flatMap(({ path }) => path ?? []),
-  );
+  const report = (outcome: EventOutcome): void => {
+    const difference = describeDifference(outcome, paths.get(outcome.eventId) ?? 'FILE');
+    if (difference !== null) warn(`${difference.message}; ${difference.hint}`);
+    files.delete(outcome.eventId);
+  };
   try {
-    // The other files are checked again without a refused one, because they may depend on its change.
+    // A refused file stops the others, so they are checked again without it.
     for (;;) {
-      const outcomes = await applyEventDefinitions(database, [...files.values()], { onProgress, plan });
-      for (const { eventId, refusals } of outcomes.filter(({ outcome }) => outcome === 'refused')) {
-        skip(eventId, refusals.join('; '));
-        files.delete(eventId);
-      }
-      if (files.size < outcomes.length) continue;
-      for (const file of files.values()) await rememberFile(database, file);
-      return outcomes;
+      const outcomes = await applyEventDefinitions(database, [...files.values()], { onProgress, plan: planAtStart });
+      for (const outcome of outcomes) if (['changed', 'refused'].includes(outcome.outcome)) report(outcome);
+      if (outcomes.every(({ outcome }) => outcome !== 'refused'))
+        return outcomes.filter(({ eventId }) => files.has(eventId));
     }
   } catch (error) {
     if (!(error instanceof DatabaseBehindError)) throw error;
-    warn('new and edited event files are not applied during a replay; run `seatlog events apply` after it');
+    warn('no event is created during a replay; run `seatlog events apply` after it');
     return [];
   }
 }
 
-async function planAtStart(database: BookingDatabase, file: PackedEvent, path?: string): Promise<EventPlan> {
-  const { eventId } = file.details;
+/** Keeps the outcome of a change, and drops the change itself. */
+async function planAtStart(database: BookingDatabase, file: PackedEvent): Promise<EventPlan> {
   const plan = await planEvent(database, file, false);
-  if (!plan.edit?.before || (await isUntouched(database, eventId))) return plan;
-  if (path !== undefined && (await isAsApplied(database, eventId, path))) return plan;
-  const refusal =
-    `the event was changed in another way, and the file would ${plan.edit.changes.join(', and ')}; ` +
-    `\`seatlog events apply\` makes the event what the file says, and \`seatlog events export ${eventId}\` writes a file that says what the event is`;
-  return { revision: plan.revision, outcome: { ...plan.outcome, outcome: 'refused', refusals: [refusal] } };
+  return plan.edit?.before ? { outcome: plan.outcome, revision: plan.revision } : plan;
 }

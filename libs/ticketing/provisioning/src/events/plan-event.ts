@@ -72,11 +72,7 @@ export async function planEvent(database: BookingDatabase, file: PackedEvent, on
   return { outcome: toOutcome(wanted, edit), revision, digest, ...(edit.changes.length > 0 && { edit }) };
 }
 
-export async function leaveAsItIs(
-  database: BookingDatabase,
-  known: CatalogueEvent,
-  notes: string[],
-): Promise<EventPlan> {
+async function leaveAsItIs(database: BookingDatabase, known: CatalogueEvent, notes: string[]): Promise<EventPlan> {
   const { eventId, revision } = known;
   const { seats } = await database
     .selectFrom('seats')
@@ -87,7 +83,7 @@ export async function leaveAsItIs(
   return { outcome: { eventId, outcome: 'unchanged', seats, changes: [], refusals: [], notes }, revision };
 }
 
-/** For a file whose hall is stored already. It reads no seats, because every start applies all files again. */
+/** For a file whose hall is stored already. It reads no seats, because every start compares all files again. */
 function outcomeIfUnchanged({ details, hall }: PackedEvent, known: CatalogueEvent): EventOutcome | null {
   const wanted = { details, hall: hall.withoutSeats() };
   const stored = { ...wanted.hall, sections: known.sections, removedSections: [], removedSeats: [] };
