@@ -36,7 +36,6 @@ export interface DemoOptions extends Omit<SettingFlags, 'eventIds'> {
   readonly event?: readonly string[] | undefined;
   readonly editEvents?: TicketingOptions['editEvents'];
   readonly ownEvents?: TicketingOptions['ownEvents'];
-  readonly unreadableEvents?: TicketingOptions['unreadableEvents'];
   readonly restore?: TicketingOptions['restore'];
   readonly rebuild?: TicketingOptions['rebuild'];
   readonly data?: string | undefined;
@@ -64,7 +63,7 @@ const DEFAULT_SETTINGS = {
 
 /** Runs until `signal` aborts. */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
-  const ownIds = ownEventIds(options);
+  const ownIds = (options.ownEvents ?? []).map(({ details }) => details.eventId);
   const { settings, warnings } = demoSettings({ ...options, eventIds: ownIds });
   for (const warning of warnings) printLog(`  ! ${warning}`);
   const browserUrls = readBrowserUrls();
@@ -87,7 +86,6 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
     simulated: options.simulated,
     ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
     ownEvents: options.ownEvents,
-    unreadableEvents: options.unreadableEvents,
     editEvents: options.editEvents,
     restore: options.restore,
     rebuild: options.rebuild,
@@ -108,17 +106,13 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   processes.push(...supervise(stack, signal, printLog));
   const { controlRoom, ghostBuyers } = stage === null ? {} : openStage(stack, stage, processes, signal);
   // Their orders would bury those of the organiser. The shop's slider starts them.
-  if (ownIds.length > 0) ghostBuyers?.configure({ perMinute: 0 });
+  if (options.event !== undefined) ghostBuyers?.configure({ perMinute: 0 });
   printLog(welcome(stack, ownIds, browserUrls));
   if (!signal.aborted) await once(signal, 'abort');
   await Promise.all([ghostBuyers?.stop(), controlRoom?.[Symbol.asyncDispose]()]);
   await stack.stop();
   printLog('Stopped.');
   return 0;
-}
-
-function ownEventIds({ ownEvents = [], unreadableEvents = [] }: DemoOptions): string[] {
-  return [...ownEvents.map(({ details }) => details), ...unreadableEvents].map(({ eventId }) => eventId);
 }
 
 /** The topic may be that of an earlier run. */

@@ -26,6 +26,7 @@ export const configurationSchema = z.object({
     .describe(
       'Folder of event files. A start creates their new events. It names each file that differs from its event, and so does `doctor`.',
     ),
+  SEATLOG_COMMAND: z.string().optional().describe('How the log spells the command. Compose and Kubernetes set it.'),
   ALLOW_OTHER_TABLES: field.boolean
     .default(false)
     .describe('Creates the tables even if the database contains tables of another application.'),

@@ -6,7 +6,7 @@
  */
 import { withPublicChecks } from '@seatlog/booking/public-shop';
 import { isMarkedPublic, openDatabase, PublicDatabaseError, setPublicMark } from '@seatlog/booking-database';
-import { eventFilesIn, formatProblem, readDemoEvents, readStartFiles } from '@seatlog/event-files';
+import { eventFilesIn, formatProblem, readDemoEvents, readEventFiles } from '@seatlog/event-files';
 import {
   applyAtStart,
   type ApplyProgress,
@@ -95,16 +95,12 @@ try {
   // After the migration, because the services of this release wait for that, and a bad file must not hold them up.
   const folder = configuration.EVENTS_FOLDER;
   const paths = folder === undefined || eventFilesIn(folder).length === 0 ? [] : [folder];
-  const own = readStartFiles(paths, (warning) => logger.warn(formatProblem(warning)));
+  const warn = (message: string): void => logger.warn(message);
+  const own = readEventFiles(paths, (warning) => warn(formatProblem(warning)), warn);
   watch.markDone('reading the files');
   const demoEvents = SEED_DEMO_EVENT ? readDemoEvents() : [];
   const applied = [
-    ...(await runStep('the events', () =>
-      applyAtStart(DATABASE_URL, own, {
-        warn: (message) => logger.warn(message),
-        onProgress,
-      }),
-    )),
+    ...(await runStep('the events', () => applyAtStart(DATABASE_URL, own, { warn, onProgress }))),
     ...(await runStep('the events of the demo', () =>
       putEventsOnSale(DATABASE_URL, demoEvents, { onlyNew: true, onProgress }),
     )),

@@ -18,8 +18,8 @@ const CHOSEN_BY_LAUNCHER = [
   /_(GROUP|FILE|FOLDER)$/,
   /^OWN_/,
 ];
-/** Only Compose sets these, to tell provisioning about the others. */
-const INTERNAL = /^IGNORED_/;
+/** Only a deployment sets these for provisioning, which uses them in its log. */
+const INTERNAL = /^(IGNORED_|SEATLOG_COMMAND$)/;
 /** Both read these themselves, to use a server of the user instead of their own. */
 const SERVERS = ['BROKERS', 'DATABASE_URL', 'REDIS_URL'];
 const OF_STACK = [...SERVERS, 'ALLOW_OTHER_TABLES', ...Object.values(BROWSER_URL_VARIABLES)];

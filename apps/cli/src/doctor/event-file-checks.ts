@@ -1,6 +1,6 @@
 /** The part of `seatlog doctor` about event files. A start does not fail for a file that it leaves unapplied (E26). */
 import { findDemoOfBrokers, readEventPaths } from '@seatlog/demo';
-import { eventFilesIn, readStartFiles } from '@seatlog/event-files';
+import { eventFilesIn, readEventFiles } from '@seatlog/event-files';
 import { applyEventDefinitions, describeDifference, type Difference } from '@seatlog/provisioning';
 import { errorMessage, terminalText } from '@seatlog/runtime';
 import type { Context } from '../context.ts';
@@ -21,15 +21,13 @@ export async function checkEventFiles(context: Context): Promise<Finding[]> {
   return withDatabase({ databaseUrl }, async (database): Promise<Finding[]> => {
     const paths = eventPathsOf(context, databaseUrl);
     if (paths.length === 0) return [];
-    const { events, unreadable } = readStartFiles(paths, () => {});
-    const outcomes = await applyEventDefinitions(database, events, { dryRun: true });
-    const findings = [
-      ...unreadable.map(({ path, error }) => ({
-        message: `the event file ${path} cannot be read: ${error.message}`,
-        hint: 'correct it, and apply it',
-      })),
-      ...outcomes.flatMap((outcome, index) => describeDifference(outcome, events[index]?.path ?? '') ?? []),
-    ].map(warning);
+    const findings: Finding[] = [];
+    const skip = (message: string): void => void findings.push(warning({ message, hint: 'correct it, and apply it' }));
+    const events = readEventFiles(paths, undefined, skip);
+    for (const [index, outcome] of (await applyEventDefinitions(database, events, { dryRun: true })).entries()) {
+      const difference = describeDifference(outcome, events[index]?.path ?? '');
+      if (difference !== null) findings.push(warning(difference));
+    }
     return findings.length > 0 ? findings : [{ status: 'ok', message: 'each event file agrees with its event' }];
   }).catch((error: unknown): Finding[] => [
     { status: 'warning', message: `cannot compare the event files with their events: ${errorMessage(error)}` },

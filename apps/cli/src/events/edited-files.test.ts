@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { readSeats } from '@seatlog/booking-database';
 import { databaseFixture } from '@seatlog/booking-database/testing';
 import { fixtureOfSuite, folderOfTest } from '@seatlog/local-stack/testing';
@@ -41,18 +42,18 @@ async function review(answer?: string) {
   const terminal = { stdin, stdout, stderr, env: {}, signal: new AbortController().signal };
   const context = new Context(terminal, () => ({ format: 'text' }));
   await readOwnEvents(context, [join(root, 'events')], { data: root }).editEvents?.(fixture.url);
-  return { shown: String(stderr.read() ?? ''), price: (await readSeats(fixture.database, 'jazz'))[0]!.price / 100 };
+  return { shown: await text(stderr.end()), price: (await readSeats(fixture.database, 'jazz'))[0]!.price / 100 };
 }
 
 it('E26: the demo changes an event only if a terminal has seen the plan and agrees', async () => {
   await apply(write('events', 30));
   expect(await review('y\n')).toEqual({ shown: '', price: 30 });
   write('events', 40);
-  writeFileSync(join(root, 'events', 'swing.yaml'), '[');
   const shown = expect.stringMatching(/jazz.yaml would change jazz:.*from 30.00 to 40.00.*Apply the changes\?/s);
   expect(await review()).toEqual({ shown: '', price: 30 });
   for (const answer of ['', '\n', 'no\n']) expect(await review(answer)).toEqual({ shown, price: 30 });
-  expect(await review('y\n')).toEqual({ shown, price: 40 });
+  writeFileSync(join(root, 'events', 'swing.yaml'), '[');
+  expect(await review('y\n')).toEqual({ shown: expect.stringContaining('swing.yaml cannot be used'), price: 40 });
 });
 
 it('T15: the demo does not ask during a replay', async () => {
@@ -74,7 +75,7 @@ it('doctor names each file that differs from its event, with the command', async
   write('events', 10, 'soul');
   writeFileSync(join(root, 'events', 'swing.yaml'), '[');
   const lines = [
-    /swing.yaml cannot be read/,
+    /swing.yaml cannot be used/,
     /jazz.yaml differs from the event jazz, .* from 50.00 to 30.00.*\n.*seatlog events apply \S+jazz.yaml`/,
     /soul.yaml is not in/,
   ];

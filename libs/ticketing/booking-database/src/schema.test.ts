@@ -67,10 +67,13 @@ function declaredColumns(): string[] {
   );
 }
 
+/** Only release 0.16.0 uses these tables. The first release that does not run beside it can drop them. */
+const OF_PREVIOUS_RELEASE = ['last_event_files', 'applied_event_files', 'start_files'];
+
 it('schema.ts declares each column that the migrations create, with its type, and no other', async () => {
   const tables = await fixture.database.introspection.getTables();
   const created = tables
-    .filter(({ name }) => name !== 'schema_migrations')
+    .filter(({ name }) => name !== 'schema_migrations' && !OF_PREVIOUS_RELEASE.includes(name))
     .flatMap((table) =>
       table.columns.map(({ name, dataType, isNullable, hasDefaultValue, isAutoIncrementing }) =>
         describeColumn(

@@ -223,28 +223,6 @@ export interface PackedHallsTable {
   file_digest: string | null;
 }
 
-/** Only release 0.16.0 uses this table and the next two. Drop them in the release that does not run beside it. */
-export interface LastEventFilesTable {
-  event_id: string;
-  event_created_at: Date;
-  edition: number;
-  details: JSONColumnType<object>;
-  prices: string;
-  blocked: string;
-  bytes: Buffer;
-}
-
-export interface AppliedEventFilesTable {
-  event_id: string;
-  path: string;
-  event_created_at: Date;
-  revision: number;
-}
-
-export interface StartFilesTable {
-  path: string;
-}
-
 export interface UnfinishedEventsTable {
   event_id: string;
 }
@@ -324,9 +302,6 @@ export interface BookingSchema {
   event_moves: EventMovesTable;
   event_parts: EventPartsTable;
   packed_halls: PackedHallsTable;
-  last_event_files: LastEventFilesTable;
-  applied_event_files: AppliedEventFilesTable;
-  start_files: StartFilesTable;
   unfinished_events: UnfinishedEventsTable;
   log_positions: LogPositionsTable;
   log_losses: LogLossesTable;

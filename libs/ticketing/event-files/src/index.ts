@@ -21,6 +21,5 @@ export {
   readEventFile,
   readEventFiles,
 } from './read-event-file.ts';
-export { readStartFiles } from './read-start-files.ts';
 export { replacePlan } from './replace-plan.ts';
 export { SCHEMA_FILE, checkPlan, starterEvent } from './starter-event.ts';

@@ -22,3 +22,48 @@ it('E13: leaves out a performance that is over and no longer fits the plan of it
   write('next', 2999, unfit);
   expect(() => readEventFiles([folder])).toThrow('next.yaml');
 });
+
+const textOf = (id: string) => `name: Süd
+sections:
+  - name: Stalls
+    id: S
+    rows: A
+    seats: 1-3
+    price: 10
+id: ${id}
+timeZone: Europe/Berlin
+startsAt: 2999-03-01 20:00
+currency: EUR
+`;
+
+function read(files: Record<string, string | Buffer>) {
+  const folder = mkdtempSync(join(tmpdir(), 'seatlog-events-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  const skipped: string[] = [];
+  return { events: readEventFiles([folder], undefined, (message) => skipped.push(message)), skipped };
+}
+
+it('E26: reads the other files, and names each that it cannot read', () => {
+  const { events, skipped } = read({
+    'a.yaml': textOf('good'),
+    'b.yaml': Buffer.from(`${textOf('western')}[`, 'latin1'),
+    'c.yaml': Buffer.from(`\uFEFF${textOf('wide')}[`, 'utf16le'),
+    'd.yaml': `${textOf('without-plan')}plan: missing.csv`,
+    'empty.yaml': '',
+  });
+  expect(events.map(({ details }) => details.eventId)).toEqual(['good']);
+  expect(skipped).toEqual(
+    ['b', 'c', 'd', 'empty'].map((name) => expect.stringContaining(`${name}.yaml cannot be used`)),
+  );
+});
+
+it('leaves out both of two files with the same id', () => {
+  const { events, skipped } = read({ 'a.yaml': textOf('same'), 'b.yaml': textOf('same'), 'c.yaml': textOf('good') });
+  expect(events.map(({ details }) => details.eventId)).toEqual(['good']);
+  expect(skipped).toEqual([expect.stringMatching(/b\.yaml.*a\.yaml has the same id/)]);
+});
+
+it('throws for a path that does not exist', () => {
+  expect(() => readEventFiles(['missing.yaml'], undefined, () => {})).toThrow('missing.yaml');
+});

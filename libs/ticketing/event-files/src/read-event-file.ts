@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { InputError, readInputFile } from '@seatlog/runtime';
 import { endOf, type PackedEvent, packEvent } from '@seatlog/seating-plans/definitions';
@@ -29,8 +29,13 @@ export type EventFile = PackedEvent & Pick<ParsedEvent, 'warnings'> & { readonly
 /**
  * Reads files and folders, and throws the problems of all of them together. The halls are packed, because there may be
  * thousands. A file that no longer fits its plan is left out with a warning if its event is over, unless it was named alone.
+ * With `skip`, a file with problems is passed to that function, and does not stop the others. A wrong path still throws.
  */
-export function readEventFiles(paths: readonly string[], warn: (warning: FileProblem) => void = () => {}): EventFile[] {
+export function readEventFiles(
+  paths: readonly string[],
+  warn: (warning: FileProblem) => void = () => {},
+  skip?: (message: string) => void,
+): EventFile[] {
   const files = paths.flatMap((path) => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
     const found = eventFilesIn(path);
@@ -39,25 +44,33 @@ export function readEventFiles(paths: readonly string[], warn: (warning: FilePro
   });
   const isSeason = files.some((file) => file !== paths[0]);
   const problems: FileProblem[] = [];
-  const events = new Map<string, EventFile>();
+  const refuse = (file: string, error: InputError): void => {
+    if (skip !== undefined && existsSync(file)) skip(`the event file ${file} cannot be used: ${error.message}`);
+    else if (error instanceof EventFileError) problems.push(...error.problems);
+    else throw error;
+  };
+  const read: EventFile[] = [];
   for (const file of new Set(files)) {
     try {
       const parsed = readEventFile(file);
-      const event = { ...packEvent(parsed), warnings: parsed.warnings, path: file };
-      const other = events.get(event.details.eventId);
-      if (other === undefined) events.set(event.details.eventId, event);
-      else problems.push({ file, line: null, message: `${other.path} has the same id` });
+      read.push({ ...packEvent(parsed), warnings: parsed.warnings, path: file });
     } catch (error) {
-      if (!(error instanceof EventFileError)) throw error;
+      if (!(error instanceof InputError)) throw error;
       if (isSeason && error instanceof PlanMismatchError && endOf(error.details).getTime() <= Date.now()) {
         const message = `the event is over, and its file does not fit the plan, so it is not applied (${error.problems[0]?.message})`;
         warn({ file, line: null, message });
-      } else problems.push(...error.problems);
+      } else refuse(file, error);
     }
   }
+  // Nothing shows which of two files with the same id is meant, so neither is used.
+  const events = [...Map.groupBy(read, ({ details }) => details.eventId).values()].flatMap((same) => {
+    for (const { path: file } of same.slice(1))
+      refuse(file, new EventFileError([{ file, line: null, message: `${same[0]?.path} has the same id` }]));
+    return same.length === 1 ? same : [];
+  });
   if (problems.length > 0) throw new EventFileError(problems);
-  for (const event of events.values()) for (const warning of event.warnings) warn(warning);
-  return [...events.values()];
+  for (const event of events) for (const warning of event.warnings) warn(warning);
+  return events;
 }
 
 /** The dates move by whole years, because a new demo must have its events in the future. */

@@ -4,10 +4,10 @@
  * ```ts
  * await migrate(databaseUrl);
  * await createTicketingTopics(brokers, 3);
- * await applyAtStart(databaseUrl, readStartFiles(['events'], warn), { warn });
+ * await applyAtStart(databaseUrl, readEventFiles(['events']), { warn });
  * ```
  */
-export { applyAtStart, type StartFiles } from './events/apply-at-start.ts';
+export { applyAtStart } from './events/apply-at-start.ts';
 export { applyEventDefinitions, type ApplyProgress } from './events/apply-event-definitions.ts';
 export { describeDifference, type Difference } from './events/differences.ts';
 export { summarizeEvent } from './events/event-changes.ts';

@@ -16,7 +16,6 @@ import {
   putEventsOnSale,
   putOnSale,
   refuseExistingShop,
-  type StartFiles,
 } from '@seatlog/provisioning';
 import { CommandError, inputAt, parseBoolean, terminalLines, trimSpaces } from '@seatlog/runtime';
 import { connectRedis, forgetEvents } from '@seatlog/seat-lock';
@@ -35,8 +34,6 @@ export interface TicketingOptions extends Omit<StackOptions, 'steps' | 'restores
   readonly events?: readonly EventToSeed[];
   /** Events of files. A start creates the new ones, and reports each file that differs from its event. */
   readonly ownEvents?: readonly (EventDefinition | PackedEvent)[] | undefined;
-  /** Files that the start reports, and does not apply. */
-  readonly unreadableEvents?: StartFiles['unreadable'];
   /** Lets the user apply edited files. It runs before the new events are created. */
   readonly editEvents?: ((databaseUrl: string) => Promise<void>) | undefined;
   /** Number of partitions of new topics. Existing topics are not changed. */
@@ -55,7 +52,6 @@ export async function startTicketing(options: TicketingOptions): Promise<Stack> 
   const {
     events,
     ownEvents: _ownEvents,
-    unreadableEvents: _unreadableEvents,
     editEvents,
     partitions,
     expectsCrowd = false,
@@ -125,14 +121,14 @@ async function refusePublicShop(databaseUrl: string): Promise<void> {
 
 async function createOwnEvents(
   databaseUrl: string,
-  { events, ownEvents = [], unreadableEvents = [], onProgress }: TicketingOptions,
+  { events, ownEvents = [], onProgress }: TicketingOptions,
 ): Promise<void> {
   const warn = (message: string): void => {
     // A load test names its events, and cannot do without one of them.
     if (events !== undefined) throw new CommandError(message);
     onProgress?.({ step: 'events', state: 'started', detail: terminalLines(message) });
   };
-  await applyAtStart(databaseUrl, { events: ownEvents, unreadable: unreadableEvents }, { warn });
+  await applyAtStart(databaseUrl, ownEvents, { warn });
 }
 
 /** An external Redis keeps the sold seats of earlier demos, which would otherwise not be for sale. */

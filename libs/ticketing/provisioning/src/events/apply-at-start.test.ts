@@ -5,7 +5,7 @@ import { parseEvent } from '@seatlog/event-files';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
 import { sql } from 'kysely';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { applyAtStart, type StartFiles } from './apply-at-start.ts';
+import { applyAtStart } from './apply-at-start.ts';
 import { applyEventDefinitions } from './apply-event-definitions.ts';
 import { SEATS_PER_TRANSACTION } from './write-seats.ts';
 
@@ -32,17 +32,17 @@ function fileOf(changes: object = {}) {
 describe('E26: a start', () => {
   const fixture = fixtureOfSuite(databaseFixture);
   let warnings: string[];
-  const loseEvents = () => sql`TRUNCATE events CASCADE`.execute(fixture.database);
+  const loseEvents = () => sql`TRUNCATE events, unfinished_events CASCADE`.execute(fixture.database);
   beforeEach(async () => {
     await fixture.reset();
     await loseEvents();
   });
 
-  function startWith(files: StartFiles) {
+  function startWith(files: Parameters<typeof applyAtStart>[1]) {
     warnings = [];
     return applyAtStart(fixture.url, files, { warn: (message) => warnings.push(message) });
   }
-  const start = async (changes: object = {}) => (await startWith({ events: [fileOf(changes)] }))[0];
+  const start = async (changes: object = {}) => (await startWith([fileOf(changes)]))[0];
   const apply = (changes: object = {}) => applyEventDefinitions(fixture.database, [fileOf(changes)]);
   async function shown() {
     const { name, startsAt } = (await readEvent(fixture.database, 'jazz'))!;
@@ -69,7 +69,7 @@ describe('E26: a start', () => {
   ])('names a file with %s, changes nothing, and creates the other events', async (_, edit) => {
     await start();
     const [before] = await stored();
-    const outcomes = await startWith({ events: [edit, { id: 'soul', name: 'Soul' }].map(fileOf) });
+    const outcomes = await startWith([edit, { id: 'soul', name: 'Soul' }].map(fileOf));
     expect(outcomes).toMatchObject([{ eventId: 'soul', outcome: 'created' }]);
     expect([await shown(), warnings]).toEqual([AS_IN_FILE, [BOTH_COMMANDS]]);
     expect(await stored()).toContainEqual(before);
@@ -134,15 +134,14 @@ describe('E26: a start', () => {
     expect([(await start())?.outcome, warnings]).toEqual(['unchanged', []]);
   });
 
-  it('reports each file that is unreadable or refused, and creates the other events', async () => {
+  it('reports each file that is refused, and creates the other events', async () => {
     await start();
     const seats = [{ seatId: 'jazz:STALLS-A-1', epoch: 1, amount: 8000 }];
     await fixture.apply(...created({ ...orderOf('ann', 1, 1), eventId: 'jazz', seats }));
     // The second file takes the date that the first one would have freed.
     const events = [LATER, { id: 'successor' }, { id: 'soul', name: 'Soul' }, { id: 'copy', name: 'Soul' }].map(fileOf);
-    await startWith({ events, unreadable: [{ eventId: 'swing', error: new Error('swing.yaml is not UTF-8') }] });
+    await startWith(events);
     expect(warnings).toEqual([
-      expect.stringMatching(/^swing: .*not UTF-8/),
       expect.stringMatching(/jazz.json .*cannot block 1 sold seat/),
       expect.stringMatching(/successor.json .*jazz sells this performance/),
       expect.stringMatching(/copy.json .*soul sells this performance/),

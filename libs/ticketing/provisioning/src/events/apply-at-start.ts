@@ -10,14 +10,7 @@ import { describeDifference } from './differences.ts';
 import { type EventPlan, planEvent } from './plan-event.ts';
 import { openForSeeding } from './put-on-sale.ts';
 
-export interface StartFiles {
-  /** An event that a program has made has no path. */
-  readonly events: readonly ((EventDefinition | PackedEvent) & { readonly path?: string })[];
-  /** The id is the one that the file seems to have. */
-  readonly unreadable?: readonly { readonly eventId: string; readonly error: Error }[];
-}
-
-export interface StartOptions extends Pick<DefinitionOptions, 'onProgress'> {
+interface StartOptions extends Pick<DefinitionOptions, 'onProgress'> {
   /** Gets a message for each file that is not applied. */
   readonly warn: (message: string) => void;
 }
@@ -25,10 +18,9 @@ export interface StartOptions extends Pick<DefinitionOptions, 'onProgress'> {
 /** Returns the outcomes of the files that agree with their events afterwards. Requires the schema. */
 export async function applyAtStart(
   databaseUrl: string,
-  { events, unreadable = [] }: StartFiles,
+  events: readonly ((EventDefinition | PackedEvent) & { readonly path?: string })[],
   { warn, onProgress }: StartOptions,
 ): Promise<EventOutcome[]> {
-  for (const { eventId, error } of unreadable) warn(`${eventId}: its file cannot be read: ${error.message}`);
   await using database = openForSeeding(databaseUrl);
   const files = new Map(events.map((event) => [event.details.eventId, packEvent(event)]));
   const paths = new Map(events.map(({ details, path }) => [details.eventId, path]));
