@@ -34,7 +34,6 @@ export { type Curve, type Stage } from './run/generator/arrival-schedule.ts';
 export {
   MAX_LOAD_SECONDS,
   MAX_RATE,
-  parseInstant,
 } from './run/plan/load-plan.ts';
 export { compareStudies, terminalStudyComparison } from './report/load/study-gate.ts';
 export { studyJunit, terminalLoadReport } from './report/load/study-formats.ts';

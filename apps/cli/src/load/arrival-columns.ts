@@ -21,11 +21,12 @@ export interface Columns {
 
 const nameOf = (heading: string): string => bareValue(heading).toLowerCase();
 
-/** A title such as `Time,18:00` has a known heading too, but a header has no values. */
+/** Known headings count most. A line with values, such as the title `Time,18:00`, ranks below a line without any. */
 export function rankHeader(cells: readonly string[]): number {
   const names = cells.map(nameOf);
   const known = [TIMES, AMOUNTS].filter((headings) => headings.some((heading) => names.includes(heading))).length;
-  return known > 0 && names.some((name) => /^\d/.test(name)) ? known - 0.5 : known;
+  const isText = names.filter(Boolean).length > 1 && !names.some((name) => /\d/.test(name));
+  return known === 0 ? Number(isText) : 2 * known + Number(!names.some((name) => /^\d/.test(name)));
 }
 
 export function columnsOf(header: readonly string[], rows: readonly (readonly string[])[]): Columns {

@@ -110,7 +110,7 @@ it('L4 plays the same buyers faster, and spreads a count over its interval', () 
 
 it.each([
   ['2\n0\n1\n', 'the column "2" cannot be read'],
-  ['timestamp,requests\n0,5\n', 'line 1: the columns "timestamp", "requests" cannot be read'],
+  ['timestamp,requests\n0,"1,120"\n', 'line 1: the columns "timestamp", "requests" cannot be read'],
   ['count\n5\nmany\n', 'sale.csv, line 3: "many" is not a number'],
   ['time,count\n0,-5\n', '"-5" is not a number of buyers'],
   ['time;count\n0;1,200\n', 'line 2: "1,200" is ambiguous'],

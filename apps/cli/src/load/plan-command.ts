@@ -51,7 +51,9 @@ export function planCommand(
 
 function curveText(curve: Curve): string {
   const buyers = Math.round(curve.reduce((total, [seconds, rate]) => total + seconds * rate, 0));
-  const duration = formatDuration(curve.reduce((total, [seconds]) => total + seconds, 0));
+  const length = Math.round(curve.reduce((total, [seconds]) => total + seconds, 0));
+  const duration =
+    length < 90 || length % 60 === 0 ? formatDuration(length) : `${Math.floor(length / 60)} min ${length % 60} s`;
   const peak = curve.reduce((max, [, rate]) => Math.max(max, rate), 0);
   return `${plural(buyers, 'buyer')} in ${duration}, at most ${Number(peak.toPrecision(3))} per second`;
 }
