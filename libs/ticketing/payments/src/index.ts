@@ -2,7 +2,7 @@
 export { createPaymentGateway, tryProvider } from './create-payment-gateway.ts';
 export { attemptOf, InProcessGateway } from './in-process/in-process-gateway.ts';
 export { MemoryLedger } from './in-process/ledger.ts';
-export { type PaymentConfiguration, paymentFields, providerFor } from './payment-fields.ts';
+export { DEFAULT_SIMULATOR_SECRET, type PaymentConfiguration, paymentFields, providerFor } from './payment-fields.ts';
 export {
   type CancelRequest,
   type CancelResult,
@@ -23,7 +23,8 @@ export {
   UnknownPaymentError,
 } from './payment-gateway.ts';
 export { isSimulatedPayment, providerOf } from './references.ts';
-export { configureSimulator, readSimulator } from './simulator/control.ts';
+export type { BookedPayment } from './simulator/books.ts';
+export { configureSimulator, readBooks, readSimulator } from './simulator/control.ts';
 export { type SimulatorSettings, simulatorSettingsSchema } from './simulator/settings.ts';
 export { refundUnitOf } from './stripe/amounts.ts';
-export { isReusableCard } from './test-cards.ts';
+export { type CardKind, isReusableCard, testCardOf } from './test-cards.ts';

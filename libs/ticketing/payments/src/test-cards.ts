@@ -3,7 +3,8 @@
  * is another card that works. `tok_slow_5000_declined` is `tok_declined` after 5 s.
  *
  * A token that begins with `tok_` is reusable. With `ctoken_` instead, it pays only once, like a confirmation token of
- * Stripe. The in-process simulator keeps no state, so it only knows delays, declines and `unavailable`.
+ * Stripe. With `pm_`, it is a saved payment method, which is reusable. The in-process simulator keeps no state, so it only
+ * knows delays, declines and `unavailable`.
  */
 const KINDS = [
   'declined',
@@ -22,7 +23,7 @@ const KINDS = [
   // Its authorization is spared the random faults of the simulator, so that a load test can prepare its sale.
   'reliable',
 ] as const;
-const TOKEN = /^(?:tok|ctoken)_(?:slow_(\d{1,5})_?)?(.*)$/s;
+const TOKEN = /^(?:tok|ctoken|pm)_(?:slow_(\d{1,5})_?)?(.*)$/s;
 
 export type CardKind = (typeof KINDS)[number] | 'invalid_card' | 'ok';
 
@@ -39,7 +40,11 @@ export function testCardOf(token: string): TestCard {
   return { kind, declineReason: isDeclined ? kind : null, delayMs: Number(delayMs) };
 }
 
-/** Whether the token can pay again after its payment was cancelled. No real token can. */
+/** Whether the token can pay again after its payment was cancelled. No confirmation token of Stripe can. */
 export function isReusableCard(token: string): boolean {
-  return token.startsWith('tok_');
+  return token.startsWith('tok_') || isPaymentMethod(token);
+}
+
+export function isPaymentMethod(token: string): boolean {
+  return token.startsWith('pm_');
 }

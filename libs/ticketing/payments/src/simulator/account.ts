@@ -74,8 +74,9 @@ export class Account {
     const payment = { id: newId(SIMULATOR_PREFIX), createdAt: Date.now(), captured: 0, ...state, ...request };
     this.#store.insert<Payment>('payments', payment);
     if (this.#context.settings().webhooksForRequests) this.#notify(payment);
-    if (payment.reason !== null) throw new StripeApiError(402, 'The card was declined.', cardErrorOf(payment.reason));
-    return payment;
+    if (payment.reason === null) return payment;
+    const fields = { ...cardErrorOf(payment.reason), payment_intent: toIntentObject(payment, '') };
+    throw new StripeApiError(402, 'The card was declined.', fields);
   }
 
   /** Changes nothing if the challenge is over. */
@@ -164,10 +165,12 @@ export class Account {
     return payment;
   }
 
-  paymentsOfAttempt(attemptId: string): readonly Payment[] {
+  /** By a key of the metadata. Only the shop's key has an index. */
+  search(key: string, value: string): readonly Payment[] {
     const indexedUntil = Date.now() - this.#context.settings().searchLagMs;
-    const sql = 'SELECT * FROM payments WHERE attemptId = ? AND createdAt <= ? LIMIT 100';
-    return this.#store.all(sql, attemptId, indexedUntil);
+    const [field, ...path] = key === 'seatlog_attempt' ? ['attemptId'] : ['metadata ->> ?', `$."${key}"`];
+    const sql = `SELECT * FROM payments WHERE ${field} = ? AND createdAt <= ? LIMIT 100`;
+    return this.#store.all(sql, ...path, value, indexedUntil);
   }
 
   /** Newest first. Rows are stored in the order of their creation, so the scan ends at the first one that is too old. */

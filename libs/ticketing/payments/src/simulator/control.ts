@@ -1,5 +1,6 @@
-/** Reads and changes the settings of a running simulated provider. */
+/** Reads and changes the settings of a running simulated provider, and reads its books. */
 import { DEFAULT_SIMULATOR_SECRET } from '../payment-fields.ts';
+import type { BookedPayment } from './books.ts';
 import type { SimulatorSettings } from './settings.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -14,7 +15,7 @@ export interface SimulatorState {
 export type RequestOutcome = 'served' | 'rateLimited' | 'failed' | 'lost';
 
 export function readSimulator(url: string, secret = DEFAULT_SIMULATOR_SECRET): Promise<SimulatorState> {
-  return request(url, secret, {});
+  return request(`${url}/simulator`, secret, {});
 }
 
 /** The change lasts until the process ends. */
@@ -23,12 +24,22 @@ export function configureSimulator(
   settings: Partial<SimulatorSettings>,
   secret = DEFAULT_SIMULATOR_SECRET,
 ): Promise<SimulatorState> {
-  return request(url, secret, { method: 'PATCH', body: JSON.stringify(settings) });
+  return request(`${url}/simulator`, secret, { method: 'PATCH', body: JSON.stringify(settings) });
 }
 
-async function request(url: string, secret: string, init: RequestInit): Promise<SimulatorState> {
+/** Returns all payments, oldest first. */
+export async function readBooks(url: string, secret = DEFAULT_SIMULATOR_SECRET): Promise<BookedPayment[]> {
+  const payments: BookedPayment[] = [];
+  for (let query = ''; ; query = `?starting_after=${payments.at(-1)?.reference}`) {
+    const page = await request<BookedPayment[]>(`${url}/simulator/payments${query}`, secret, {});
+    if (page.length === 0) return payments.reverse();
+    payments.push(...page);
+  }
+}
+
+async function request<Body>(url: string, secret: string, init: RequestInit): Promise<Body> {
   const headers = { authorization: `Bearer ${secret}` };
-  const response = await fetch(`${url}/simulator`, { ...init, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
-  if (response.ok) return (await response.json()) as SimulatorState;
+  const response = await fetch(url, { ...init, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  if (response.ok) return (await response.json()) as Body;
   throw new Error(`The simulated payment provider responded with ${response.status}: ${await response.text()}`);
 }

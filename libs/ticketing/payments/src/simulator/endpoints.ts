@@ -1,6 +1,8 @@
-/** The subset of Stripe's API that the adapter uses, and the routes with which a test plays the bank. */
+/** The subset of Stripe's API that a sale needs, and the routes with which a test plays the bank. */
+import { isPaymentMethod } from '../test-cards.ts';
 import type { Account, Page } from './account.ts';
 import { StripeApiError, toDisputeObject, toIntentObject, toRefundObject } from './objects.ts';
+import { choice, integer, invalid, metadataOf, namesOf, refuseOthers, text } from './parameters.ts';
 
 export interface Call {
   /** The form or the query. */
@@ -13,46 +15,60 @@ export interface Call {
 export type Endpoint = (account: Account, call: Call) => object;
 
 const MAX_AMOUNT = 999_999_999_999;
-const ATTEMPT_QUERY = /^metadata\["seatlog_attempt"\]:"([^"\\]*)"$/;
+const METADATA_QUERY = /^metadata\[(["'])([\w-]+)\1\]:(["'])([^\\]*)\3$/;
+const PAYMENT_PARAMETERS = [
+  ...['amount', 'currency', 'capture_method', 'confirm', 'confirmation_token', 'payment_method', 'return_url'],
+  ...['allowed_payment_method_types', 'payment_method_types', 'automatic_payment_methods', 'use_stripe_sdk'],
+  ...['description', 'receipt_email', 'statement_descriptor_suffix', 'off_session', 'error_on_requires_action'],
+];
 
 export const endpoints: Readonly<Record<`${'GET' | 'POST'} /v1/${string}`, Endpoint>> = {
   'POST /v1/payment_intents': (account, { parameters, publicUrl }) => {
+    refuseOthers(parameters, PAYMENT_PARAMETERS);
     text(parameters, 'capture_method', /^manual$/);
-    text(parameters, 'confirm', /^true$/);
+    text(parameters, 'confirm', /^[Tt]rue$/);
     const returnUrl = parameters.get('return_url');
     if (returnUrl !== null && !/^https?:$/.test(URL.parse(returnUrl)?.protocol ?? '')) throw invalid('return_url');
     const payment = account.authorize({
       attemptId: parameters.get('metadata[seatlog_attempt]'),
-      cardToken: text(parameters, 'confirmation_token', /./),
+      cardToken: cardOf(parameters),
       amount: integer(parameters, 'amount', 1, MAX_AMOUNT) ?? 0,
-      currency: text(parameters, 'currency', /^[a-z]{3}$/),
+      currency: text(parameters, 'currency', /^[a-z]{3}$/i).toLowerCase(),
       returnUrl,
       description: parameters.get('description'),
       metadata: metadataOf(parameters),
     });
     return toIntentObject(payment, publicUrl);
   },
-  'POST /v1/payment_intents/:id/capture': (account, { parameters, id, publicUrl }) =>
-    toIntentObject(account.capture(id, integer(parameters, 'amount_to_capture', 1, MAX_AMOUNT)), publicUrl),
-  'POST /v1/payment_intents/:id/cancel': (account, { id, publicUrl }) => toIntentObject(account.cancel(id), publicUrl),
+  'POST /v1/payment_intents/:id/capture': (account, { parameters, id, publicUrl }) => {
+    refuseOthers(parameters, ['amount_to_capture', 'statement_descriptor_suffix']);
+    return toIntentObject(account.capture(id, integer(parameters, 'amount_to_capture', 1, MAX_AMOUNT)), publicUrl);
+  },
+  'POST /v1/payment_intents/:id/cancel': (account, { parameters, id, publicUrl }) => {
+    refuseOthers(parameters, ['cancellation_reason']);
+    if (parameters.has('cancellation_reason'))
+      choice(parameters, 'cancellation_reason', ['abandoned', 'duplicate', 'fraudulent', 'requested_by_customer']);
+    return toIntentObject(account.cancel(id), publicUrl);
+  },
   'POST /v1/refunds': (account, { parameters }) => {
+    refuseOthers(parameters, ['payment_intent', 'amount', 'reason']);
     const amount = integer(parameters, 'amount', 1, MAX_AMOUNT);
     return toRefundObject(account.refund(text(parameters, 'payment_intent', /./), amount, metadataOf(parameters)));
   },
   'GET /v1/payment_intents/:id': (account, { id, publicUrl }) => toIntentObject(account.payment(id), publicUrl),
   'GET /v1/payment_intents/search': (account, { parameters, publicUrl }) => {
-    const attemptId = text(parameters, 'query', ATTEMPT_QUERY).replace(ATTEMPT_QUERY, '$1');
-    const data = account.paymentsOfAttempt(attemptId).map((payment) => toIntentObject(payment, publicUrl));
-    return { object: 'search_result', data, has_more: false };
+    const [, , key = '', , value = ''] = METADATA_QUERY.exec(text(parameters, 'query', METADATA_QUERY)) ?? [];
+    const data = account.search(key, value).map((payment) => toIntentObject(payment, publicUrl));
+    return { object: 'search_result', url: '/v1/payment_intents/search', data, has_more: false };
   },
   'GET /v1/payment_intents': (account, { parameters, publicUrl }) =>
-    list(parameters, (page) =>
+    list('payment_intents', parameters, (page) =>
       account.page('payments', page, null).map((payment) => toIntentObject(payment, publicUrl)),
     ),
   'GET /v1/refunds': (account, { parameters }) =>
-    list(parameters, (page) => account.page('refunds', page, parameters.get('payment_intent')).map(toRefundObject)),
+    list('refunds', parameters, (page) => account.page('refunds', page, parameters.get('payment_intent')).map(toRefundObject)),
   'GET /v1/disputes': (account, { parameters }) =>
-    list(parameters, (page) => account.page('disputes', page, parameters.get('payment_intent')).map(toDisputeObject)),
+    list('disputes', parameters, (page) => account.page('disputes', page, parameters.get('payment_intent')).map(toDisputeObject)),
 };
 
 /**
@@ -67,42 +83,30 @@ export const bankEndpoints: Readonly<Record<`/simulator/${string}`, Endpoint>> =
     toRefundObject(account.endRefund(id, choice(parameters, 'status', ['succeeded', 'failed']))),
 };
 
-function list(parameters: URLSearchParams, read: (page: Page) => readonly object[]): object {
+function list(name: string, parameters: URLSearchParams, read: (page: Page) => readonly object[]): object {
   const limit = integer(parameters, 'limit', 1, 100) ?? 10;
+  const created = (bound: string): number | null => integer(parameters, `created[${bound}]`, 0, MAX_AMOUNT);
   const data = read({
-    fromMs: (integer(parameters, 'created[gte]', 0, MAX_AMOUNT) ?? 0) * 1000,
-    toMs: (integer(parameters, 'created[lte]', 0, MAX_AMOUNT) ?? MAX_AMOUNT) * 1000 + 999,
+    fromMs: (created('gte') ?? (created('gt') ?? -1) + 1) * 1000,
+    toMs: (created('lte') ?? (created('lt') ?? MAX_AMOUNT) - 1) * 1000 + 999,
     afterId: parameters.get('starting_after'),
     limit: limit + 1,
   });
-  return { object: 'list', data: data.slice(0, limit), has_more: data.length > limit };
+  return { object: 'list', url: `/v1/${name}`, data: data.slice(0, limit), has_more: data.length > limit };
 }
 
-function text(parameters: URLSearchParams, name: string, pattern: RegExp): string {
-  const value = parameters.get(name);
-  if (value === null || !pattern.test(value)) throw invalid(name);
-  return value;
-}
-
-function choice<Value extends string>(parameters: URLSearchParams, name: string, values: readonly Value[]): Value {
-  const value = values.find((each) => each === parameters.get(name));
-  if (value !== undefined) return value;
-  throw new StripeApiError(400, `The parameter ${name} must be one of ${values.join(', ')}.`, { param: name });
-}
-
-function integer(parameters: URLSearchParams, name: string, min: number, max: number): number | null {
-  if (!parameters.has(name)) return null;
-  const value = Number(text(parameters, name, /^\d+$/));
-  if (value < min || value > max) throw invalid(name);
-  return value;
-}
-
-/** An empty value is no value. */
-function metadataOf(parameters: URLSearchParams): string {
-  const entries = [...parameters].filter(([name, value]) => name.startsWith('metadata[') && value !== '');
-  return JSON.stringify(Object.fromEntries(entries.map(([name, value]) => [name.slice(9, -1), value])));
-}
-
-function invalid(param: string): StripeApiError {
-  return new StripeApiError(400, `The parameter ${param} is missing or not supported with this value.`, { param });
+/** Returns the id of a confirmation token or of a payment method. */
+function cardOf(parameters: URLSearchParams): string {
+  const param = parameters.has('payment_method') ? 'payment_method' : 'confirmation_token';
+  const card = text(parameters, param, /./);
+  if (isPaymentMethod(card) !== (param === 'payment_method'))
+    throw new StripeApiError(400, `No such ${param}.`, { code: 'resource_missing', param });
+  if (param === 'confirmation_token') return card;
+  if (parameters.has('confirmation_token')) throw invalid('confirmation_token');
+  const excludesRedirects =
+    parameters.get('automatic_payment_methods[allow_redirects]') === 'never' ||
+    namesOf(parameters).some((name) => name.endsWith('payment_method_types'));
+  if (excludesRedirects || parameters.has('return_url')) return card;
+  const message = 'A payment method may redirect. Send return_url, or automatic_payment_methods[allow_redirects]=never.';
+  throw new StripeApiError(400, message, { param: 'return_url' });
 }

@@ -12,7 +12,7 @@ export interface ApiResponse {
 interface StoredResponse extends Pick<ApiResponse, 'status' | 'body'> {
   readonly key: string;
   readonly createdAt: number;
-  /** Hash of the path and the parameters. */
+  /** Hash of the path and the parameters. The files of release 0.16.0 and earlier have them unsorted. */
   readonly request: string;
 }
 
@@ -40,15 +40,17 @@ export function storedResponse(store: Store, key: string, lifetimeMs: number): S
 /** Executes an action once per key, and replays its response, also an error. */
 export function executeOnce(
   store: Store,
-  call: { readonly key: string; readonly request: string; readonly lifetimeMs: number },
+  call: { readonly key: string; readonly url: string; readonly body: string; readonly lifetimeMs: number },
   action: () => object,
 ): ApiResponse {
-  const { key, lifetimeMs } = call;
+  const { key, url, body, lifetimeMs } = call;
   if (key.length > MAX_KEY_LENGTH)
     return errorResponse(400, `An idempotency key has at most ${MAX_KEY_LENGTH} characters.`);
-  const request = hash('sha256', call.request, 'base64');
+  const hashOf = (form: string): string => hash('sha256', `${url} ${form}`, 'base64');
+  // Go's SDK sends the entries of a map in a random order.
+  const request = hashOf(body.split('&').sort().join('&'));
   const stored = storedResponse(store, key, lifetimeMs);
-  if (stored?.request === request) return { ...stored, headers: { 'idempotent-replayed': 'true' } };
+  if (stored && [request, hashOf(body)].includes(stored.request)) return { ...stored, headers: { 'idempotent-replayed': 'true' } };
   if (stored !== undefined) {
     return errorResponse(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
   }

@@ -1,5 +1,6 @@
 /** The rows of the simulated provider, and their form in Stripe's API. */
 import { hash, randomUUID } from 'node:crypto';
+import { isPaymentMethod } from '../test-cards.ts';
 
 export interface Payment {
   readonly id: string;
@@ -55,13 +56,14 @@ export function cardErrorOf(reason: string): object {
 
 /** `publicUrl` is the address of the provider for browsers. */
 export function toIntentObject(payment: Payment, publicUrl: string): object {
-  const { id, status, amount, reason } = payment;
+  const { id, status, amount, reason, cardToken } = payment;
   const redirect = { url: `${publicUrl}/challenge/${id}`, return_url: payment.returnUrl };
   return {
     id,
     object: 'payment_intent',
     status,
     amount,
+    amount_capturable: status === 'requires_capture' ? amount : 0,
     amount_received: payment.captured,
     currency: payment.currency,
     description: payment.description,
@@ -69,7 +71,7 @@ export function toIntentObject(payment: Payment, publicUrl: string): object {
     cancellation_reason: reason === EXPIRED ? reason : null,
     last_payment_error: reason === null || reason === EXPIRED ? null : cardErrorOf(reason),
     next_action: status === 'requires_action' ? { type: 'redirect_to_url', redirect_to_url: redirect } : null,
-    payment_method: { card: { fingerprint: hash('sha256', payment.cardToken, 'base64url').slice(0, 16) } },
+    payment_method: isPaymentMethod(cardToken) ? cardToken : { card: { fingerprint: hash('sha256', cardToken, 'base64url').slice(0, 16) } },
     metadata: JSON.parse(payment.metadata) as unknown,
   };
 }

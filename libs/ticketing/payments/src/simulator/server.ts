@@ -4,6 +4,7 @@ import { errorMessage, parseJson } from '@seatlog/runtime';
 import { ListeningSockets } from '@seatlog/service';
 import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { pageOfBooks } from './books.ts';
 import { CHALLENGE_HEADERS, challengePage, returnUrlOf } from './challenge-page.ts';
 import type { SimulatorState } from './control.ts';
 import { bankEndpoints, endpoints } from './endpoints.ts';
@@ -43,6 +44,9 @@ export async function serveSimulator(options: SimulatorServerOptions): Promise<S
     const error = cause instanceof StripeApiError ? cause : new StripeApiError(cause.statusCode ?? 500, cause.message);
     return reply.code(error.status).send(error.body);
   });
+  server.setNotFoundHandler(({ method, url }) => {
+    throw new StripeApiError(404, `The simulated provider has no route ${method} ${url.split('?')[0]}.`);
+  });
   for (const path of ['/health/live', '/health/ready']) server.get(path, () => ({ status: 'ok' }));
   server.get('/metrics', () => metricsOf(simulator.state));
   addChallenge(server, simulator);
@@ -80,7 +84,7 @@ function addApi(server: FastifyInstance, simulator: Simulator, publicUrl: string
         parameters: new URLSearchParams(isChange ? body : url.split('?')[1]),
         id: params.id ?? '',
         publicUrl: publicUrl ?? `http://${headers.host}`,
-        change: isChange ? { key: headers['idempotency-key']?.toString(), text: `${url} ${body}` } : null,
+        change: isChange ? { key: headers['idempotency-key']?.toString(), url, body } : null,
       });
       if (response === null) return void reply.hijack().raw.destroy();
       const { status, headers: responseHeaders = {}, body: json } = response;
@@ -105,6 +109,10 @@ function addChallenge(server: FastifyInstance, simulator: Simulator): void {
 }
 
 function addBank(server: FastifyInstance, simulator: Simulator): void {
+  server.get('/simulator/payments', ({ url }) => {
+    const call = { parameters: new URLSearchParams(url.split('?')[1]), id: '', publicUrl: '' };
+    return simulator.actAsBank((account, { parameters }) => pageOfBooks(account, parameters.get('starting_after')), call);
+  });
   for (const [path, endpoint] of Object.entries(bankEndpoints)) {
     server.post(path, ({ body, params }: Request) =>
       simulator.actAsBank(endpoint, { parameters: new URLSearchParams(body), id: params.id ?? '', publicUrl: '' }),

@@ -47,7 +47,7 @@ export interface SimulatorOptions {
 
 export interface ApiRequest extends Call {
   /** Null for a read. */
-  readonly change: { readonly key: string | undefined; readonly text: string } | null;
+  readonly change: { readonly key: string | undefined; readonly url: string; readonly body: string } | null;
 }
 
 export class Simulator {
@@ -99,7 +99,8 @@ export class Simulator {
   async handle(endpoint: Endpoint, request: ApiRequest): Promise<ApiResponse | null> {
     const settings = this.#settings;
     this.#wake();
-    const card = testCardOf(request.parameters.get('confirmation_token') ?? '');
+    const { parameters } = request;
+    const card = testCardOf(parameters.get('confirmation_token') ?? parameters.get('payment_method') ?? '');
     if (settings.outage) return this.#count('failed', UNAVAILABLE);
     if (card.kind === 'unavailable') return this.#count('failed', CARD_UNAVAILABLE);
     if (!this.#isWithinLimits(endpoint)) return this.#count('rateLimited', RATE_LIMITED);
@@ -141,7 +142,7 @@ export class Simulator {
   }
 
   #change(
-    { key, text }: NonNullable<ApiRequest['change']>,
+    { key, ...request }: NonNullable<ApiRequest['change']>,
     execute: () => object,
     serverErrorShare: number,
   ): Promise<ApiResponse> {
@@ -153,7 +154,7 @@ export class Simulator {
       throw new StripeApiError(500, 'The request failed.');
     };
     return this.#store.inNextTransaction(() =>
-      key === undefined ? responseOf(action) : executeOnce(this.#store, { key, request: text, lifetimeMs }, action),
+      key === undefined ? responseOf(action) : executeOnce(this.#store, { key, ...request, lifetimeMs }, action),
     );
   }
 
