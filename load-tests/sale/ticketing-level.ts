@@ -6,7 +6,7 @@ import type { Plan } from '../run/plan/plan.ts';
 import type { Settings } from '../run/plan/settings.ts';
 import { FAN_FIGURES } from '../run/run-folder/rehearsal.ts';
 import type { Level } from '../run/runner/subject.ts';
-import { isSpike, parseMix, profiles } from './buyers/profiles.ts';
+import { isSpike, parseMix, profiles, seatsPerOrder } from './buyers/profiles.ts';
 import { startGenerator } from './buyers/start-generator.ts';
 import { needs, saleFaults, victimOf } from './faults/sale-faults.ts';
 import {
@@ -60,8 +60,8 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
       return {
         async prepare(settings, seed) {
           const { driver, service, target } = context.plan.load ?? {};
-          if (build && !(driver ?? target) && !built.has(context.plan))
-            await buildApps(context.signal, context.onProgress);
+          const needsApps = target === undefined && (driver === undefined || settings.provider === 'simulated');
+          if (build && needsApps && !built.has(context.plan)) await buildApps(context.signal, context.onProgress);
           built.add(context.plan);
           // The generator loads its code while the servers start.
           const options = {
@@ -96,7 +96,7 @@ export function ticketingLevel({ build = true, access = {} }: { build?: boolean;
 function saleSeconds(settings: Settings): number {
   const { rate, seconds, mix, mode, key, workers, partitions } = settings;
   const parallel = mode === 'sync' ? API_CONNECTIONS : key === 'event' ? 1 : Math.min(workers, partitions);
-  const workMs = (Number(rate) * seconds * (1 + parseMix(mix).pairs) * settings['work-per-seat']) / parallel;
+  const workMs = (Number(rate) * seconds * seatsPerOrder({ mix }) * settings['work-per-seat']) / parallel;
   const faultsMs = saleFaults(settings).map((fault) => fault.atMs + (('forMs' in fault && fault.forMs) || 0));
   const failoverMs = failsBroker(settings) ? settings['session-timeout'] : 0;
   const auditSeconds = faultsMs.length > 0 ? AUDIT_AFTER_FAULT_SECONDS : 0;
@@ -117,7 +117,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
     mode: guards === 'all' ? requested.mode : 'sync',
     seats: profile === 'hot-seat' ? 1 : requested.seats,
   };
-  parseMix(settings.mix);
+  if (parseMix(settings.mix).fours > 0 && settings.service === undefined)
+    throw new CommandError('--mix fours needs --driver. The buyers of the shop order one seat or two.');
   checkApiCount(settings.apis);
   checkPace(settings);
   checkDates(settings);

@@ -9,9 +9,10 @@ export const findsPace = ({ pace = '' }: LoadOptions): boolean => bareValue(pace
 
 /** They need the routes or the settings of Seatlog's shop. */
 const WITHOUT_DRIVER: readonly OptionName[] = [
-  ...(['check', 'shard', 'fans', 'pace', 'event', 'think', 'mix', 'no-keep-alive', 'key', 'apis', 'dates'] as const),
-  ...(['mode', 'guards', 'web', 'provider-latency', 'provider-p99', 'provider-limit', 'provider-faults'] as const),
+  ...(['check', 'shard', 'fans', 'pace', 'event', 'think', 'no-keep-alive', 'key', 'apis', 'dates'] as const),
+  ...(['mode', 'guards', 'web'] as const),
 ];
+const OF_PROVIDER: readonly OptionName[] = ['provider-latency', 'provider-p99', 'provider-limit', 'provider-faults'];
 
 export function checkCombination(options: LoadOptions): void {
   const given = (...names: readonly OptionName[]): string[] =>
@@ -26,6 +27,11 @@ export function checkCombination(options: LoadOptions): void {
   exclude(given(...WITHOUT_DRIVER), given('driver'), "it applies only to Seatlog's shop");
   need(given('topic'), 'driver', 'the topic of the shop is known');
   need(given('group'), 'topic', 'name the topic that the group reads');
+  need(given('results-topic'), 'topic', 'name the topic of the orders too');
+  need(given('payments'), 'driver', 'the shop always takes payments');
+  exclude(given('payments'), given('target'), 'only a service that the test starts gets the simulated provider');
+  if (options.driver !== undefined && options.target === undefined)
+    need(given(...OF_PROVIDER), 'payments', 'add "payments: true" to the study');
   exclude(given('dates'), given('target'), 'name its test events instead, as in --event may-1,may-2');
   exclude(
     given(...(Object.keys(SHOP_OPTIONS) as OptionName[]), 'data'),

@@ -16,6 +16,8 @@ export const RUN_OPTIONS = {
   driver: { value: 'file', help: 'a module through which the buyers order from a service of your own' },
   topic: { value: 'name', help: "with --driver: the topic of the service's orders" },
   group: { value: 'name', help: 'with --topic: the consumer group of its workers' },
+  'results-topic': { value: 'name', help: 'with --topic: the topic to which its outbox publishes the decisions' },
+  payments: { help: 'with a service in a study: give it the simulated payment provider, and audit the money' },
   check: {
     value: 'scope',
     help: 'of a target: outside or full (default: full for the demo, or if the variables name the stores)',
@@ -69,7 +71,7 @@ export const BUYER_OPTIONS = {
   },
   mix: {
     value: 'shares',
-    help: 'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens or through the front page (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1, and front=0.2 with several dates)',
+    help: 'buyers who request two seats or one of 20 popular seats, whose card is declined, who let the shop choose, who leave, and fans who come before the sale opens or through the front page (default: pairs=0.5,popular=0,declined=0,best=0.5,leaving=0.1; for fans, pairs=0.9,best=0.8,leaving=0.05,early=0.1, and front=0.2 with several dates); a driver takes only pairs, and fours for orders of four seats (default: 0)',
   },
   crowd: {
     help: 'a spike without a warm-up: each buyer orders one seat on a connection of their own, waits for Retry-After, and tries another seat after a taken one',

@@ -31,7 +31,7 @@ import { thresholdNames } from '../lab.ts';
 import { ticketingLevel } from '../sale/ticketing-level.ts';
 import { LOAD_FIGURES } from '../report/load/test-result.ts';
 import { checkCombination, findsPace, hasFans } from './combinations.ts';
-import { drivenLevel, drivenPlanOf } from './plan-service.ts';
+import { drivenLevel, drivenMix, drivenPlanOf } from './plan-service.ts';
 import type { LoadOptions, OptionName } from './load-options.ts';
 import { checkSpelling, listableSetting, parseSettle, settingValues } from './option-values.ts';
 
@@ -105,7 +105,8 @@ function settingsOf(options: LoadOptions, load: LoadPlan): Record<string, unknow
     repeats: options.repeats ?? 1,
     brokers: options.brokers ?? (hasReplicas ? '3' : '1'),
     profile: options.profile ?? defaultProfile(options),
-    mix: options.mix ?? (crowd && 'pairs=0'),
+    mix: options.driver === undefined ? (options.mix ?? (crowd && 'pairs=0')) : drivenMix(options.mix),
+    provider: options.payments && 'simulated',
     patience: options.patience ?? (crowd && CROWD_PATIENCE),
     ...arrivalSettings(options, load),
     'warm-up': target === undefined ? (options['warm-up'] ?? defaultWarmUp(options)) : 0,

@@ -18,10 +18,24 @@ it('the file of a run repeats its service, from any folder', () => {
   expect(plan(load?.file ?? '').plan.load).toEqual(load);
 });
 
+it('gives a service the provider and several seats only if its study asks for them', () => {
+  const paying = plan(
+    `${STUDY}payments: true\ntopic: orders\nresults-topic: results\nmix: { fours: 0.2 }\nfault: [provider-outage, kill-provider]`,
+  ).plan;
+  expect(paying.cells[0]?.settings).toMatchObject({ provider: 'simulated', mix: 'pairs=0+fours=0.2' });
+  expect(plan(paying.load?.file ?? '').plan).toMatchObject({ cells: paying.cells, load: { resultsTopic: 'results' } });
+  expect(plan(`${STUDY}crowd: true`).plan.cells[0]?.settings).toMatchObject({ provider: 'in-process', mix: 'pairs=0' });
+});
+
 it.each([
   ['fault: kill:relay', /line 4: Cannot kill relay. Available processes: broker-1, api, worker, postgres, redis\./],
   ['fault: kill-leader', /line 4: The fault kill-leader needs the topic/],
-  ['fault: provider-outage', /line 4: .* needs Seatlog's shop/],
+  ['fault: provider-outage', /line 4: .* needs the simulated provider/],
+  ['provider-latency: 1s', /line 4: --provider-latency needs --payments/],
+  ['payments: true\nprovider-faults: challenged=0.1', /unknown share. Available shares: declined, lost, errors/],
+  ['mix: popular=0.1', /line 4: .* Available shares: pairs, fours/],
+  ['mix: { pairs: 0.6, fours: 0.6 }', /line 4: .* more than 1/],
+  ['results-topic: results', /line 4: --results-topic needs --topic/],
   ['key: event', /line 4: --key cannot be used with --driver/],
   ['profile: page', /line 4: --profile page needs Seatlog's shop/],
   ['group: workers', /line 4: --group needs --topic/],

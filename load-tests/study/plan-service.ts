@@ -2,10 +2,11 @@
 import { statSync } from 'node:fs';
 import { CommandError, OperationError } from '@seatlog/runtime';
 import { externalServices } from '@seatlog/ticketing-stack';
-import { type LoadPlan, type Service, SET_UP } from '../run/plan/load-plan.ts';
+import { type LoadPlan, numberText, type Service, SET_UP } from '../run/plan/load-plan.ts';
 import type { Settings } from '../run/plan/settings.ts';
 import type { Level } from '../run/runner/subject.ts';
 import { namedFaultTraits } from '../faults/index.ts';
+import { parseShares } from '../sale/buyers/profiles.ts';
 import { saleFaults } from '../sale/faults/sale-faults.ts';
 import { merged, optionsOf } from './entries.ts';
 import type { LoadOptions } from './load-options.ts';
@@ -16,7 +17,7 @@ const PROFILES: readonly Settings['profile'][] = ['constant', 'peak', 'opening-r
 
 /** With a target, the service is running already. */
 export function drivenPlanOf(options: LoadOptions, service: Service | undefined): Partial<LoadPlan> {
-  const { driver, target, topic, group } = options;
+  const { driver, target, topic, group, 'results-topic': resultsTopic } = options;
   if (driver === undefined) {
     if (service === undefined) return {};
     throw new OperationError(
@@ -26,8 +27,13 @@ export function drivenPlanOf(options: LoadOptions, service: Service | undefined)
   }
   if (!statSync(driver, { throwIfNoEntry: false })?.isFile())
     throw new OperationError(`the driver ${driver} is not a file`, 'a path in a study is relative to that file');
+  if (resultsTopic !== undefined && resultsTopic === topic)
+    throw new OperationError(
+      '--results-topic is the topic of the orders',
+      'name the topic to which the outbox publishes',
+    );
   if (target !== undefined) {
-    if (topic === undefined || externalServices().brokers !== undefined) return { driver, topic, group };
+    if (topic === undefined || externalServices().brokers !== undefined) return { driver, topic, group, resultsTopic };
     return { driver };
   }
   if (service === undefined)
@@ -40,9 +46,18 @@ export function drivenPlanOf(options: LoadOptions, service: Service | undefined)
       `the folder ${service.folder} of the service does not exist`,
       'correct or delete "folder"',
     );
+  if (options.payments && 'payment-simulator' in service.commands)
+    throw new OperationError('payment-simulator is the name of the simulated provider', 'rename your process');
   if (options.workers !== undefined && !('worker' in service.commands))
     throw new OperationError('--workers needs a worker', 'give one command of the service the name worker');
-  return { driver, service, topic, group };
+  return { driver, service, topic, group, resultsTopic };
+}
+
+/** A driver gets single seats, unless its study asks for more. */
+export function drivenMix(mix = 'pairs=0'): string {
+  const { pairs = 0, fours = 0 } = parseShares('--mix', mix, ['pairs', 'fours']);
+  if (pairs + fours > 1) throw new CommandError(`--mix ${mix}: the shares must not add up to more than 1`);
+  return fours === 0 ? `pairs=${numberText(pairs)}` : `pairs=${numberText(pairs)}+fours=${numberText(fours)}`;
 }
 
 /** Returns `level` if the plan has no driver. */
@@ -56,11 +71,16 @@ export function drivenLevel(level: Level, { driver, service, topic }: LoadPlan):
         throw new CommandError(
           `--profile ${requested.profile} needs Seatlog's shop. Use one of ${PROFILES.join(', ')}.`,
         );
-      const settings = level.normalize({ ...requested, mix: 'pairs=0', service: processes.join(' ') }, external);
+      // The driver has no page for a challenge, and the service gets no webhooks.
+      if (requested['provider-faults'].toLowerCase() !== 'none')
+        parseShares('--provider-faults', requested['provider-faults'], ['declined', 'lost', 'errors']);
+      const normalized = level.normalize({ ...requested, service: processes.join(' ') }, external);
+      // Only `payments` selects the provider.
+      const settings = { ...normalized, provider: requested.provider };
       const ofLeaders = saleFaults(settings).find(({ type }) => type === 'broker');
       if (ofLeaders && topic === undefined)
         throw new CommandError(`The fault ${ofLeaders.name} needs the topic of the orders. Name it with "topic".`);
-      return { ...settings, provider: 'in-process' };
+      return settings;
     },
   };
 }

@@ -91,7 +91,8 @@ const withFile = (plan: Plan, file: string): Plan => ({ ...plan, ...(plan.load &
 
 /** Whether the file that repeats a run has this entry. It leaves out when the run starts, and where it writes. */
 const isRepeated = ({ name }: Entry): boolean =>
-  !Object.hasOwn(RUN_OPTIONS, name) || ['target', 'driver', 'topic', 'group', 'check', 'name'].includes(name);
+  !Object.hasOwn(RUN_OPTIONS, name) ||
+  ['target', 'driver', 'topic', 'group', 'results-topic', 'payments', 'check', 'name'].includes(name);
 
 /** Returns the study as it will run: with the overrides, with absolute paths, and with a seed. */
 function overridden(study: Study, typed: readonly Entry[]): Study {

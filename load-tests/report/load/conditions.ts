@@ -101,7 +101,7 @@ export function buyersText(settings: Settings, hasRetries: boolean): string {
   if (hasRetries)
     return `Buyers: a spike through the driver. ${retries} A tenth compete for a seat, and a tenth repeat their request.`;
   if (service !== undefined)
-    return `Buyers: each orders one seat through the driver, and retries for ${patience} s. A tenth compete for a seat, and a tenth repeat their request.`;
+    return `Buyers: each sends one order through the driver, and retries for ${patience} s. A tenth compete for a seat, and a tenth repeat their request.`;
   if (profile === 'fans') return 'Buyers: fans, who do what a browser does.';
   const kind = profile === 'constant' ? 'who send one order each' : 'without pages, files or the live map';
   const connections =
@@ -142,10 +142,11 @@ function providerText(settings: Settings): string | false {
   return parts.length > 0 && `Payment provider: simulated, with ${listOf(parts, 'and')}.`;
 }
 
-function checkText({ check, verdict }: Attempt, { service }: Settings): string | false {
+function checkText({ check, verdict }: Attempt, { service, provider }: Settings): string | false {
   const orders = plural(verdict.lost?.examined ?? 0, 'order');
+  const books = provider === 'simulated' ? ", and of the provider's books" : '';
   if (check !== undefined && service !== undefined)
-    return `Check: only through the driver, of the status of ${orders}. A time to the ticket includes the wait for the next poll.`;
+    return `Check: through the driver, of the status of ${orders}${books}. A time to the ticket includes the wait for the next poll.`;
   if (check === 'outside')
     return `Check: from outside only, of the final state of ${orders}, their seats, and the seat map.`;
   return check === 'full' && 'Check: a full audit of all orders of the shop in PostgreSQL, Redis and the log.';

@@ -52,6 +52,8 @@ export interface LoadPlan {
   /** Only with a driver: the topic of its orders, and the consumer group of its workers. */
   readonly topic?: string | undefined;
   readonly group?: string | undefined;
+  /** Only with `topic`: where the service publishes what has become of each order. */
+  readonly resultsTopic?: string | undefined;
   /** With a target, the ids of its events, joined by commas. Otherwise the path of an event file. */
   readonly event?: string | undefined;
   /** Replaces the constant rate. The setting `rate` is then its mean. */

@@ -11,11 +11,11 @@ import { parseRetryAfter, type Pause, pauseWithin, retryDelayMs, withRetries } f
 import { type Failed, WRONG_REFUSALS } from '../outcomes/failures.ts';
 import type { Driver, DriverError, DriverRequest, OrderStatus } from './driver.d.mts';
 import { DriverErrors } from './driver-errors.ts';
-import { type Claim, SeatClaims } from './seat-claims.ts';
+import { type Purchase, Purchases, type SentPurchase } from './purchases.ts';
 
 export const STATUS_TIMEOUT_MS = 10_000;
 const MIN_ORDER_TIMEOUT_MS = 1000;
-const STATUSES: readonly OrderStatus[] = ['PENDING', 'CONFIRMED', 'REJECTED'];
+const STATUSES: readonly OrderStatus[] = ['PENDING', 'CONFIRMED', 'REJECTED', 'DECLINED', 'CANCELLED'];
 const MAX_TEXT_LENGTH = 300;
 /** The test keeps all ids in memory. */
 const MAX_ID_LENGTH = 1000;
@@ -23,8 +23,14 @@ const MAX_ID_LENGTH = 1000;
 /** A module that was compiled to CommonJS has its default export one level deeper. */
 type Exports = Partial<Driver> & { readonly default?: Exports };
 
+type OrderResponse =
+  { readonly type: 'accepted'; readonly id: string } | { readonly type: 'taken' } | { readonly type: 'declined' };
+
+/** A refusal of seats that no other buyer can have is a failure. */
+export type OrderResult = OrderResponse | Failed;
+
 export class DriverCalls {
-  readonly claims = new SeatClaims();
+  readonly purchases = new Purchases();
   readonly #errors = new DriverErrors();
   readonly #driver: Driver;
   readonly #url: string;
@@ -44,22 +50,24 @@ export class DriverCalls {
     this.#url = url.replace(/\/$/, '');
   }
 
-  /** Returns the id of the order, or null if another buyer can have the seat. `onCall` hears of each request. */
+  /** Repeats the request while it fails and the patience lasts. `onCall` hears of each request. */
   async order(
-    order: Claim,
+    purchase: Purchase,
     patienceMs: number,
     onCall?: (failure?: Failed) => void,
     pause: Pause = pauseWithin(patienceMs, (ms) => sleep(ms, true)),
-  ): Promise<string | null | Failed> {
-    this.claims.asked(order);
+  ): Promise<OrderResult> {
+    const sent = this.purchases.asked(purchase, this.#priceOf(purchase));
     const giveUpAt = performance.now() + patienceMs;
+    const [seat = 0] = purchase.seats;
     const send = async (): Promise<{ readonly value: unknown } | Failed> => {
       const timeoutMs = Math.max(MIN_ORDER_TIMEOUT_MS, Math.ceil(giveUpAt - performance.now()));
-      const place = (request: DriverRequest) => this.#driver.order({ ...request, ...order });
-      const call = await this.#call('order', timeoutMs, place, order.seat);
+      const place = (request: DriverRequest) =>
+        this.#driver.order({ ...request, ...purchase, seat, seats: [...purchase.seats] });
+      const call = await this.#call('order', timeoutMs, place, seat);
       if ('value' in call) return call;
       onCall?.(call);
-      this.claims.failed(order);
+      this.purchases.failed(sent);
       return call;
     };
     const last = await withRetries(
@@ -68,27 +76,36 @@ export class DriverCalls {
       pause,
     );
     if (!('value' in last)) return last;
-    const result = this.#resultOf(order, idOf(last.value));
-    onCall?.(result === null || typeof result === 'string' ? undefined : result);
+    const result = this.#resultOf(sent, responseOf(last.value));
+    onCall?.(result.type === 'failed' ? result : undefined);
     return result;
   }
 
   async status(id: string): Promise<OrderStatus | Failed> {
     const call = await this.#call('status', STATUS_TIMEOUT_MS, (request) => this.#driver.status({ ...request, id }));
     if (!('value' in call)) return call;
-    const status = STATUSES.find((one) => typeof call.value === 'string' && one === call.value.toUpperCase());
-    return status ?? refuse('status', call.value, 'PENDING, CONFIRMED or REJECTED');
+    // Stripe writes it with one L.
+    const word = typeof call.value === 'string' && call.value.toUpperCase().replace('CANCELED', 'CANCELLED');
+    return STATUSES.find((one) => one === word) ?? refuse('status', call.value, `one of ${STATUSES.join(', ')}`);
   }
 
-  #resultOf(order: Claim, id: string | null): string | null | Failed {
-    if (id !== null) {
-      this.claims.accepted(order);
-      return id;
+  #priceOf({ seats }: Purchase): number | null {
+    if (this.#driver.price === undefined) return null;
+    const price = this.#driver.price([...seats]);
+    if (Number.isSafeInteger(price) && price > 0) return price;
+    throw new Error(`The driver's price() returned ${inspect(price)}. Return a whole number of cents above 0.`);
+  }
+
+  #resultOf(sent: SentPurchase, response: OrderResponse): OrderResult {
+    if (response.type === 'accepted') {
+      this.purchases.accepted(sent);
+      return response;
     }
-    const meaning = this.claims.refused(order);
-    if (meaning === 'taken') return null;
-    const cause = WRONG_REFUSALS[meaning];
-    return { type: 'failed', cause, problem: `${cause.explanation} (seat ${order.seat})`, hasResponse: true };
+    const mistake = this.purchases.refused(sent, response.type);
+    if (mistake === undefined) return response;
+    const cause = WRONG_REFUSALS[mistake];
+    const problem = `${cause.explanation} (seat ${sent.seats.join(' and ')})`;
+    return { type: 'failed', cause, problem, hasResponse: true };
   }
 
   async #call(
@@ -117,12 +134,14 @@ export class DriverCalls {
   }
 }
 
-function idOf(value: unknown): string | null {
+function responseOf(value: unknown): OrderResponse {
+  if (value === null) return { type: 'taken' };
+  if (typeof value === 'object' && 'declined' in value && value.declined === true) return { type: 'declined' };
   if (typeof value === 'string' && value.length > MAX_ID_LENGTH)
     return refuse('order', value, `an id of at most ${MAX_ID_LENGTH} characters`);
-  if (value === null || (typeof value === 'string' && value !== '')) return value;
-  if (typeof value === 'number' && Number.isFinite(value)) return String(value);
-  return refuse('order', value, 'the id of the order, or null if the seat is taken');
+  if ((typeof value === 'string' && value !== '') || (typeof value === 'number' && Number.isFinite(value)))
+    return { type: 'accepted', id: String(value) };
+  return refuse('order', value, 'the id of the order, null if a seat is taken, or { declined: true }');
 }
 
 function refuse(name: keyof Driver, value: unknown, expected: string): never {

@@ -24,7 +24,8 @@ function createMethods(emit: GeneratorPorts['emit']) {
     // The others need a job with a driver.
     order: (...order: Parameters<DriverCalls['order']>) => driver().order(...order),
     status: (id: string) => driver().status(id),
-    unanswered: () => driver().claims.unanswered,
+    purchases: () => [...driver().purchases.sent.values()],
+    forgetPurchases: () => driver().purchases.sent.clear(),
   };
 }
 

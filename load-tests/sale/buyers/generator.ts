@@ -51,7 +51,7 @@ export type Phase = 'warm-up' | 'measurement';
 export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
   readonly settings: Pick<
     Settings,
-    'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think'
+    'profile' | 'mix' | 'connections' | 'keep-alive' | 'crowd' | 'patience' | 'warm-up' | 'think' | 'provider'
   >;
   readonly bookingApiUrl: string;
   /** Path of the driver, if that address is not a shop's. The ids of the seats are then numbers. */

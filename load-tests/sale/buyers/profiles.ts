@@ -52,10 +52,10 @@ export function isMeantToSellOut({ profile }: Pick<Settings, 'profile'>): boolea
 
 /** Returns null if the free seats are enough. */
 export function sellOutWarning(settings: Settings, buyers: number, freeSeats: number): string | null {
-  const { pairs, leaving, popular, declined } = parseMix(settings.mix);
+  const { leaving, popular, declined } = parseMix(settings.mix);
   const { shops, cancelling, abandoning } = profiles[settings.profile];
   const buying = shops ? 1 - leaving : (1 - cancelling) * (1 - abandoning) * (1 - popular) * (1 - declined);
-  const wanted = Math.round(buyers * buying * (1 + pairs));
+  const wanted = Math.round(buyers * buying * seatsPerOrder(settings));
   if (isMeantToSellOut(settings) || isSpike(settings) || wanted <= freeSeats) return null;
   const free = `${freeSeats} ${freeSeats === 1 ? 'is' : 'are'} free`;
   return `! The hall will sell out: ${Math.ceil(buyers)} buyers want about ${wanted} seats, and ${free}. Use a larger hall or fewer buyers.`;
@@ -63,8 +63,10 @@ export function sellOutWarning(settings: Settings, buyers: number, freeSeats: nu
 
 /** Shares of special buyers among all arrivals, from 0 to 1. */
 export interface Mix {
-  /** Buyers that request two seats. All others request one. */
+  /** Buyers that request two seats. */
   readonly pairs: number;
+  /** Only with a driver: buyers that request four seats. */
+  readonly fours: number;
   /** Buyers that request one of the few popular seats. Most of them are rejected. */
   readonly popular: number;
   readonly declined: number;
@@ -77,7 +79,16 @@ export interface Mix {
   readonly front: number;
 }
 
-export const defaultMix: Mix = { pairs: 0.5, popular: 0, declined: 0, best: 0.5, leaving: 0.1, early: 0.1, front: 0 };
+export const defaultMix: Mix = {
+  pairs: 0.5,
+  popular: 0,
+  declined: 0,
+  best: 0.5,
+  leaving: 0.1,
+  early: 0.1,
+  front: 0,
+  fours: 0,
+};
 const MIX_OF_TOUR: Mix = { ...defaultMix, front: 0.2 };
 
 export function parseMix(text: string, dates = 1): Mix {
@@ -86,6 +97,14 @@ export function parseMix(text: string, dates = 1): Mix {
     ...parseShares('--mix', text, Object.keys(defaultMix) as (keyof Mix)[]),
   };
 }
+
+/** The mean. */
+export function seatsPerOrder({ mix }: Pick<Settings, 'mix'>): number {
+  const { pairs, fours } = parseMix(mix);
+  return 1 + pairs + 3 * fours;
+}
+
+export const hasSeveralSeats = (settings: Pick<Settings, 'mix'>): boolean => seatsPerOrder(settings) > 1;
 
 /** Shares can be joined by `+`, because a comma separates the values of a matrix. */
 export function parseShares<Name extends string>(

@@ -49,9 +49,10 @@ export class SeatRequests {
   }
 
   #chooseSeats(): readonly string[] {
-    const { pairs, popular, choice } = this.#behaviour;
+    const { pairs, fours, popular, choice } = this.#behaviour;
     const all = this.#seatIds;
-    const count = this.#isChosen(pairs) ? 2 : 1;
+    const size = this.#random.fraction();
+    const count = size < pairs ? 2 : size < pairs + fours ? 4 : 1;
     if (this.#isChosen(popular)) return consecutive(this.#popular, this.#random.below(this.#popular.length), count);
     if (choice === 'zipf') return consecutive(all, Math.floor((all.length + 1) ** this.#random.fraction()) - 1, count);
     if (this.#unrequested.length > 0) return this.#unrequested.splice(-count);

@@ -138,15 +138,9 @@ export class FaultInjector implements Disposable {
     return { name: this.#settings.fault, ...facts, killed: [...killed, ...effects.killed] };
   }
 
-  /** Stops these processes for as long as `work` takes. That is no fault of the sale, so the timeline does not show it. */
-  async whileStopped<Result>(names: readonly string[], work: () => Promise<Result>): Promise<Result> {
-    const processes = names.map((name) => this.#processNamed(name));
-    await Promise.all(processes.map((process) => process.stop()));
-    try {
-      return await work();
-    } finally {
-      for (const process of processes) process.start();
-    }
+  /** For a check after the sale. What it does to these processes is no fault of the sale, so the timeline does not show it. */
+  processes(names: readonly string[]): SupervisedProcess[] {
+    return names.map((name) => this.#processNamed(name));
   }
 
   /** `beganAt` is the time of the first buyer. */

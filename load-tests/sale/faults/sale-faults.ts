@@ -84,10 +84,8 @@ function actionsOf({ name, argument }: FaultStep, settings: Settings): readonly 
   if (name === 'kill' || name === 'pause') return [namedProcessAction(name, argument, settings)];
   const isOfService = settings.service !== undefined;
   const known = Object.hasOwn(processFaults, name) ? processFaults[name] : undefined;
-  if (isOfService && known?.[1] === 'payment-simulator')
-    throw new CommandError(
-      `The fault ${name} needs Seatlog's shop. For your own service, use kill:NAME or pause:NAME.`,
-    );
+  if (isOfService && known?.[1] === 'payment-simulator' && settings.provider !== 'simulated')
+    throw new CommandError(`The fault ${name} needs the simulated provider. Add "payments: true" to the study.`);
   if (known !== undefined) {
     const own = isOfService ? OF_SERVICE[known[1]] : undefined;
     const action = own ? namedProcessAction('kill', own, settings) : { type: known[0], process: known[1] };
@@ -130,8 +128,10 @@ export const serviceProcesses = ({ service = '', workers }: Settings): (readonly
 function processNames(settings: Settings): readonly string[] {
   const { apis, brokers, workers, web, crowd, service } = settings;
   const ofBrokers = Array.from({ length: brokers }, (_, index) => `broker-${index + 1}`);
-  if (service !== undefined)
-    return [...ofBrokers, ...serviceProcesses(settings).map(([name]) => name), 'postgres', 'redis'];
+  if (service !== undefined) {
+    const servers = ['postgres', 'redis', ...(settings.provider === 'simulated' ? ['payment-simulator'] : [])];
+    return [...ofBrokers, ...serviceProcesses(settings).map(([name]) => name), ...servers];
+  }
   return [
     ...ofBrokers,
     ...instanceNames('reservation-worker', workers),

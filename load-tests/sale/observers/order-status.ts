@@ -20,7 +20,7 @@ interface Status {
 }
 
 /** `problem` is a clause that says why there is no status. */
-export type ReadStatus = (order: AcceptedOrder) => Promise<Status | { readonly problem: string }>;
+export type ReadStatus = (order: SeenOrder) => Promise<Status | { readonly problem: string }>;
 
 /** What the test has seen of an order. After the check, it is a line of `orders.jsonl`. */
 export interface SeenOrder extends AcceptedOrder {
@@ -49,12 +49,16 @@ export async function readInto(order: SeenOrder, readStatus: ReadStatus): Promis
   return seats;
 }
 
-/** `isSeatTaken` says whether another buyer has the seat of a rejected order. */
+/** Whether the order has ended without a ticket. The cancellations of the shop's buyers are their own wish. */
+const isRefused = ({ status, statusUrl }: SeenOrder): boolean =>
+  status === 'REJECTED' || status === 'DECLINED' || (status === 'CANCELLED' && statusUrl === '');
+
+/** `isSeatTaken` says whether the service was right to turn an order away. */
 export function decisionsOf(orders: readonly SeenOrder[], isSeatTaken?: (order: SeenOrder) => boolean): Decisions {
   const decisions = new Map<string, Decision>();
   for (const order of orders) {
-    const { orderId, decidedAt: at, status } = order;
-    const isRejected = status === 'REJECTED';
+    const { orderId, decidedAt: at } = order;
+    const isRejected = isRefused(order);
     if (at !== undefined)
       decisions.set(orderId, { at, isRejected, isSeatTaken: isRejected && isSeatTaken?.(order) === true });
   }

@@ -7,25 +7,27 @@ import type { Partition } from '../../run/run-folder/sale-facts.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import { readEndOffsets } from '../../faults/checks/read-to-end.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
-import type { AcceptedOrder } from '../buyers/buyers.ts';
 import { BrokerObserver } from './broker-observer.ts';
-import { LogAudit } from './log-audit.ts';
+import { lagOf, type Position, readPositions } from './group-offsets.ts';
 import { connectTo } from '../shop/order-log.ts';
 import type { SaleObserver } from './shop-observer.ts';
 
 const INTERVAL_MS = 1000;
 const LIMIT = { timeoutMs: 5000 };
 
+type Names = Pick<LoadPlan, 'topic' | 'group' | 'resultsTopic' | 'service'>;
+
 export class ServiceObserver implements SaleObserver, AsyncDisposable {
   readonly client: KafkaClient | undefined;
   /** Of the latest sample. */
   lag: number | null = null;
-  readonly #names: Pick<LoadPlan, 'topic' | 'group'>;
+  /** The ends of the topics when the sale began. */
+  readonly firstOffsets = new Map<string, readonly number[]>();
+  readonly #names: Names;
   readonly #brokers: BrokerObserver | undefined;
   readonly #stopping = new AbortController();
-  #firstOffsets: readonly number[] | null = null;
 
-  constructor(brokers: string | undefined, names: Pick<LoadPlan, 'topic' | 'group'>) {
+  constructor(brokers: string | undefined, names: Names) {
     this.#names = names;
     if (brokers === undefined) return;
     this.client = connectTo(brokers);
@@ -34,7 +36,18 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
 
   async start(): Promise<void> {
     this.#brokers?.start();
-    this.#firstOffsets = await this.endOffsets();
+    const { topic, resultsTopic, service } = this.#names;
+    // The cluster of a target may have many topics of others.
+    const all = service && this.client ? await this.client.admin().listTopics() : [];
+    const topics = new Set([
+      topic,
+      resultsTopic,
+      ...all.map(({ name }) => name).filter((name) => !name.startsWith('__')),
+    ]);
+    for (const name of topics) {
+      const ends = name === undefined ? null : await this.endOffsets(name);
+      if (name !== undefined && ends !== null) this.firstOffsets.set(name, ends);
+    }
     this.#sampleLag().catch(() => undefined);
   }
 
@@ -43,17 +56,9 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
   }
 
   /** Returns null if they cannot be seen. */
-  async endOffsets(): Promise<readonly number[] | null> {
-    const { topic } = this.#names;
+  async endOffsets(topic = this.#names.topic): Promise<readonly number[] | null> {
     if (topic === undefined || this.client === undefined) return null;
     return abortable(readEndOffsets(this.client, topic), AbortSignal.timeout(LIMIT.timeoutMs)).catch(() => null);
-  }
-
-  /** Returns null without brokers. */
-  audit(orders: readonly AcceptedOrder[], ownsCluster: boolean): LogAudit | null {
-    const { topic, group } = this.#names;
-    const scope = { topic, group, firstOffsets: this.#firstOffsets ?? [], ownsCluster };
-    return this.client ? new LogAudit(this.client, scope, orders) : null;
   }
 
   /** Resolves with true when the group commits a record that is written from now on, and with false if it has several members. */
@@ -63,29 +68,14 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     if (ends === null || group === undefined) return false;
     const [description] = (await this.client?.admin().describeGroups([group])) ?? [];
     if (description?.members.length !== 1) return false;
-    const isAhead = (offset: number, partition: number): boolean => offset > (ends[partition] ?? Infinity);
-    const hasRead = async () => (await this.#committed())?.some(isAhead);
+    const isAhead = ({ committed, partition }: Position): boolean => (committed ?? 0) > (ends[partition] ?? Infinity);
+    const hasRead = async () => (await this.#positions())?.some(isAhead);
     return until('the group reads', hasRead, { intervalMs: 100, timeoutMs: Infinity, signal });
-  }
-
-  /**
-   * Moves the offsets of the group back by up to `count` records of the sale in each partition, as if its last commits were
-   * lost. Rejects while the group has members.
-   */
-  async rewind(count: number): Promise<void> {
-    const { topic = '', group = '' } = this.#names;
-    const committed = await this.#committed();
-    if (committed === null) throw new Error(`The offsets of ${group} cannot be read`);
-    const offsets = committed.flatMap((offset, partition) => {
-      const first = this.#firstOffsets?.[partition] ?? 0;
-      return offset > first ? { topic, partition, offset: Math.max(first, offset - count) } : [];
-    });
-    if (offsets.length > 0) await this.client?.admin().commitOffsets(group, offsets, LIMIT);
   }
 
   /** Counts the records since `start`. */
   async partitions(): Promise<Partition[]> {
-    const first = this.#firstOffsets;
+    const first = this.firstOffsets.get(this.#names.topic ?? '');
     const ends = (first && (await this.endOffsets())) ?? [];
     const counts = ends.map((end, partition) => Math.max(0, end - (first?.[partition] ?? 0)));
     const unseen = { leader: null, acknowledgement: null, wait: null };
@@ -98,23 +88,19 @@ export class ServiceObserver implements SaleObserver, AsyncDisposable {
     await Promise.allSettled([this.client?.close(LIMIT), this.#brokers?.[Symbol.asyncDispose]()]);
   }
 
-  /** By partition. Returns null if they cannot be seen. */
-  async #committed(): Promise<readonly number[] | null> {
+  /** Of the group in the topic. Returns null if they cannot be seen. */
+  async #positions(): Promise<Position[] | null> {
     const { topic, group } = this.#names;
-    if (group === undefined || this.client === undefined) return null;
-    const all = await this.client
-      .admin()
-      .fetchOffsets(group, LIMIT)
-      .catch(() => null);
-    const offsets: number[] = [];
-    for (const one of all ?? []) if (one.topic === topic) offsets[one.partition] = one.offset ?? 0;
-    return all && offsets;
+    if (topic === undefined || group === undefined || this.client === undefined) return null;
+    const reading = readPositions(this.client, group, [topic], this.firstOffsets);
+    const all = await abortable(reading, AbortSignal.timeout(LIMIT.timeoutMs)).catch(() => null);
+    return all && all.filter((position) => position.topic === topic);
   }
 
   async #sampleLag(): Promise<void> {
     for (;;) {
-      const [committed, ends] = await Promise.all([this.#committed(), this.endOffsets()]);
-      this.lag = committed && ends && sum(ends.map((end, partition) => Math.max(0, end - (committed[partition] ?? 0))));
+      const positions = await this.#positions();
+      this.lag = positions && sum(positions.map(lagOf));
       await systemSleep(INTERVAL_MS, this.#stopping.signal);
     }
   }

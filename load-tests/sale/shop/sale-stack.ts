@@ -9,7 +9,7 @@ import { sum } from '../../run/statistics/sum.ts';
 import type { LoadPlan } from '../../run/plan/load-plan.ts';
 import type { SubjectContext } from '../../run/runner/subject.ts';
 import type { Phase } from '../buyers/generator.ts';
-import { isSpike, parseMix, parseShares, profiles } from '../buyers/profiles.ts';
+import { isSpike, parseShares, profiles, seatsPerOrder } from '../buyers/profiles.ts';
 import { needs, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { BASKET_HOLD_MS } from '../buyers/seat-requests.ts';
 import { connectTo } from './order-log.ts';
@@ -57,7 +57,7 @@ export function yieldsToGenerator(settings: Settings): boolean {
 export type Venues = Readonly<Record<Phase, Venue>>;
 
 export function seatsFor(settings: Settings, seconds: number): number {
-  const seats = Number(settings.rate) * seconds * (1 + parseMix(settings.mix).pairs);
+  const seats = Number(settings.rate) * seconds * seatsPerOrder(settings);
   return Math.min(MAX_SEATS, Math.ceil(seats * SPARE_SEATS));
 }
 
@@ -178,7 +178,7 @@ export function providerOf(settings: Settings): Settings['provider'] {
 }
 
 /** Throws a `CommandError` for settings that do not fit together. */
-function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
+export function simulatorSettingsOf(settings: Settings): Partial<SimulatorSettings> {
   const { 'provider-latency': latencyMs, 'provider-p99': latencyP99Ms, 'provider-faults': faults } = settings;
   if (latencyP99Ms > 0 && latencyP99Ms < latencyMs) {
     throw new CommandError(`--provider-p99 ${latencyP99Ms} is below the median, --provider-latency ${latencyMs}.`);

@@ -1,14 +1,16 @@
 /** Starts a user's own service for one sale: the servers of the shop, and then the commands of the study. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { CommandProcess, freePort, type ManagedProcess, type ProcessExit, until } from '@seatlog/local-stack';
-import { type Servers, startServers } from '@seatlog/ticketing-stack';
+import { resolve } from 'node:path';
+import { CommandProcess, freePort, type ManagedProcess, type ProcessExit, startApp, until } from '@seatlog/local-stack';
+import { type Servers, type StackEndpoints, startServers } from '@seatlog/ticketing-stack';
 import { type Service, SET_UP } from '../../run/plan/load-plan.ts';
 import type { Settings } from '../../run/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../run/runner/subject.ts';
 import { serviceProcesses } from '../faults/sale-faults.ts';
 import { connectTo } from './order-log.ts';
-import { serverOptions } from './sale-stack.ts';
+import { serverOptions, simulatorSettingsOf } from './sale-stack.ts';
+import { serviceEnvironment } from './service-environment.ts';
 import type { StartSteps } from './start-steps.ts';
 
 const LOG_LINES = 15;
@@ -20,12 +22,32 @@ function lastLines(process: ManagedProcess): string {
 
 const exitText = ({ code, signal }: ProcessExit): string => signal ?? `code ${code}`;
 
+/** Adds the simulated payment provider. Stops the servers if it does not start. */
+async function withProvider(servers: Servers, context: SubjectContext, settings: Settings): Promise<Servers> {
+  await using started = new AsyncDisposableStack();
+  started.use(servers);
+  const { dataDirectory, signal, onProgress } = context;
+  const environment = {
+    PAYMENT_SIMULATOR_FOLDER: resolve(dataDirectory, 'payment-simulator'),
+    PAYMENT_SIMULATOR_FSYNC: String(settings.durability === 'synced'),
+    PAYMENT_SIMULATOR_SETTINGS: JSON.stringify(simulatorSettingsOf(settings)),
+    WARM_UP_ORDERS: '0',
+  };
+  onProgress('preparing the payment provider');
+  const provider = await startApp({ app: 'payment-simulator', dataDirectory, environment, signal });
+  started.defer(async () => void (await provider.process.stop()));
+  const endpoints = { ...servers.endpoints, paymentSimulatorUrl: provider.url };
+  const processes = new Map(servers.processes).set(provider.name, provider.process);
+  const all = started.move();
+  return { processes, cluster: servers.cluster, endpoints, [Symbol.asyncDispose]: () => all.disposeAsync() };
+}
+
 export class ServiceStack implements AsyncDisposable {
   readonly url: string;
   /** The servers, and the processes of the service that have started. */
   readonly processes: Map<string, ManagedProcess>;
   readonly cluster: Servers['cluster'];
-  readonly endpoints: Servers['endpoints'];
+  readonly endpoints: Servers['endpoints'] & Pick<StackEndpoints, 'paymentSimulatorUrl'>;
   readonly #context: SubjectContext;
   readonly #settings: Settings;
   readonly #service: Service;
@@ -50,7 +72,8 @@ export class ServiceStack implements AsyncDisposable {
     const onProgress: typeof options.onProgress = (progress) =>
       /^(migrations|topics|seed)$/.test(progress.step) || options.onProgress?.(progress);
     const servers = await startServers({ ...options, brokerProperties, onProgress });
-    return new ServiceStack(context, settings, service, servers, port);
+    const all = settings.provider === 'simulated' ? await withProvider(servers, context, settings) : servers;
+    return new ServiceStack(context, settings, service, all, port);
   }
 
   constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
@@ -66,16 +89,8 @@ export class ServiceStack implements AsyncDisposable {
     this.#crash.promise.catch(() => undefined);
   }
 
-  /** That of the shell, with the servers of the test. Variables such as `PGHOST` would name another database. */
   get environment(): NodeJS.ProcessEnv {
-    const { brokers, databaseUrl, redisUrl } = this.endpoints;
-    return {
-      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^PG[A-Z]/.test(name))),
-      BROKERS: brokers,
-      // Some libraries, such as SQLAlchemy, take only the long scheme.
-      DATABASE_URL: databaseUrl.replace(/^postgres:/, 'postgresql:'),
-      REDIS_URL: redisUrl,
-    };
+    return serviceEnvironment(process.env, this.endpoints);
   }
 
   /** Runs the set-up, starts the processes, and resolves when the API accepts connections. */
@@ -85,7 +100,7 @@ export class ServiceStack implements AsyncDisposable {
       const exit = await steps.wait(`${SET_UP} to exit`, setUp.exited, [setUp]);
       if (exit.code !== 0) throw new SetUpError(`${SET_UP} exited with ${exitText(exit)}.\n${lastLines(setUp)}`);
     }
-    await this.#createTopic();
+    await this.#createTopics();
     for (const [name, command] of serviceProcesses(this.#settings)) {
       const process = await this.#run(name, command);
       this.processes.set(name, process);
@@ -143,10 +158,12 @@ export class ServiceStack implements AsyncDisposable {
   }
 
   /** Consumers on librdkafka create no topic, and the workers must join before the first order. */
-  async #createTopic(): Promise<void> {
-    const name = this.#context.plan.load?.topic;
-    if (name === undefined) return;
+  async #createTopics(): Promise<void> {
+    const { topic, resultsTopic } = this.#context.plan.load ?? {};
+    const { partitions } = this.#settings;
+    const topics = [topic, resultsTopic].flatMap((name) => (name === undefined ? [] : { name, partitions }));
+    if (topics.length === 0) return;
     await using client = connectTo(this.endpoints.brokers);
-    await client.admin().createTopics([{ name, partitions: this.#settings.partitions }], { ifNotExists: true });
+    await client.admin().createTopics(topics, { ifNotExists: true });
   }
 }

@@ -1,8 +1,10 @@
 /** Finds the mistakes in a driver, a study or a user's own service that would make its sale meaningless. */
-import { randomUUID } from 'node:crypto';
 import { until } from '@seatlog/local-stack';
+import { readBooks } from '@seatlog/payments';
 import { systemSleep } from '@seatlog/runtime';
 import { SetUpError } from '../../run/runner/subject.ts';
+import type { OrderResult } from '../buyers/driver-calls.ts';
+import { type Purchase, purchaseOf } from '../buyers/purchases.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import type { ServiceObserver } from '../observers/service-observer.ts';
 import { groupsOf } from '../shop/order-log.ts';
@@ -80,19 +82,25 @@ async function tryOrder(
   buyer: string,
   seat: number,
 ): Promise<void> {
-  const place = async (name: string, what: string): Promise<string | null> => {
-    const id = await generator.call('order', { buyer: name, seat, key: randomUUID() }, steps.answerMs);
-    if (id === null || typeof id === 'string') return id;
-    throw new Error(`${what} failed, because ${id.problem}.`);
+  const place = async (purchase: Purchase, what: string): Promise<OrderResult> => {
+    const result = await generator.call('order', purchase, steps.answerMs);
+    if (result.type !== 'failed') return result;
+    throw new Error(`${what} failed, because ${result.problem}.`);
   };
-  const id = await place(buyer, 'The trial order');
-  if (id === null) throw new Error(`Seat ${seat} must be free.`);
+  const purchase = purchaseOf(buyer, [seat], 'reliable');
+  const result = await place(purchase, 'The trial order');
+  if (result.type === 'declined') throw new Error('The trial order was declined, although its card is good.');
+  if (result.type !== 'accepted') throw new Error(`Seat ${seat} must be free.`);
+  const { id } = result;
   let problem = 'status() did not return';
   const confirm = async (): Promise<void> => {
-    for (; ; await systemSleep(POLL_MS, context.signal)) {
+    for (let pauseMs = POLL_MS; ; await systemSleep(pauseMs, context.signal)) {
       const status = await generator.call('status', id);
       if (status === 'CONFIRMED') return;
       if (status === 'REJECTED') throw new Error(`The trial order ${id} was rejected. Seat ${seat} must be free.`);
+      if (status === 'DECLINED' || status === 'CANCELLED')
+        throw new Error(`The trial order ${id} was ${status.toLowerCase()}, although its card is good.`);
+      pauseMs = (status !== 'PENDING' && status.retryAfterMs) || POLL_MS;
       problem =
         status === 'PENDING'
           ? 'it is pending. Check the route in status(), and that a worker reads the topic from its earliest offset'
@@ -102,7 +110,15 @@ async function tryOrder(
   const workers = stack?.running('worker') ?? [];
   const quietMs = steps.answerMs + settings['work-per-seat'];
   await steps.wait(() => `the trial order ${id}, but ${problem}`, confirm(), workers, quietMs);
-  await place(`${buyer}-rival`, 'A second order for the sold seat, for which order() must return null or an id,');
+  const providerUrl = stack?.endpoints.paymentSimulatorUrl;
+  if (providerUrl !== undefined && !(await readBooks(providerUrl)).some(({ cardToken }) => cardToken === purchase.card))
+    throw new Error(
+      'The trial order is confirmed, but the provider has no payment with its card. Authorize at STRIPE_API_BASE, with the card that order() gets as the payment_method.',
+    );
+  await place(
+    purchaseOf(`${buyer}-rival`, [seat], 'reliable'),
+    'A second order for the sold seat, for which order() must return null or an id,',
+  );
 }
 
 /** A report must not describe a topic that the service does not use, or values that it has ignored. */

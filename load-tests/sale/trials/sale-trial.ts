@@ -19,7 +19,7 @@ import { judgeThresholds, limitOf, limitsOf } from '../../run/statistics/load-fi
 import { sum } from '../../run/statistics/sum.ts';
 import type { AcceptedOrder } from '../buyers/buyers.ts';
 import type { GeneratorEvent, GeneratorJob, LoadResult } from '../buyers/generator.ts';
-import { parseMix, profiles, sellOutWarning } from '../buyers/profiles.ts';
+import { parseMix, profiles, seatsPerOrder, sellOutWarning } from '../buyers/profiles.ts';
 import type { SaleGenerator } from '../buyers/start-generator.ts';
 import type { FaultInjector } from '../faults/fault-injector.ts';
 import { fanTimeOf } from '../measures/fan-time.ts';
@@ -341,7 +341,7 @@ export abstract class SaleTrial implements Trial {
     const tried = this.#tried;
     const required = limitsOf(this.plan, { defaultLimits: defaultLimits(this.settings, this.plan, this.simulated) });
     const needsSeats = profiles[profile].seats !== 1;
-    let buyersLeft = Math.min(MAX_BUYERS, needsSeats ? this.#seats / (1 + parseMix(mix).pairs) : Infinity);
+    let buyersLeft = Math.min(MAX_BUYERS, needsSeats ? this.#seats / seatsPerOrder({ mix }) : Infinity);
     let accepted = 0;
     const offer = async (rate: number): Promise<LimitStep | null> => {
       if (tried.length > 0 && (signal.aborted || rate * seconds > buyersLeft)) return null;

@@ -1,39 +1,31 @@
 /** One sale of a user's own service, through its driver. The study starts that service, or names its address. */
 import { randomInt } from 'node:crypto';
-import { until } from '@seatlog/local-stack';
+import { readBooks } from '@seatlog/payments';
 import { abortable, errorMessage, systemRandom } from '@seatlog/runtime';
-import { steadyNow } from '../../run/generator/steady-clock.ts';
 import type { CapacityStep, Measurement } from '../../run/run-folder/attempt.ts';
 import type { Partition } from '../../run/run-folder/sale-facts.ts';
 import { type MeasurementListener, SetUpError } from '../../run/runner/subject.ts';
-import { STATUS_TIMEOUT_MS } from '../buyers/driver-calls.ts';
 import type { LoadResult } from '../buyers/generator.ts';
-import type { Claim } from '../buyers/seat-claims.ts';
+import { mayHaveUnknownOrder, type SentPurchase } from '../buyers/purchases.ts';
 import { FaultInjector } from '../faults/fault-injector.ts';
-import { type SaleFault, saleFaults, victimOf } from '../faults/sale-faults.ts';
 import { type DecisionSource, settle } from '../observers/decision-source.ts';
-import { UNSEEN_LOG } from '../observers/log-audit.ts';
-import { decisionsOf, type ReadStatus, type SeenOrder } from '../observers/order-status.ts';
+import { DriverStatus } from '../observers/driver-status.ts';
+import { decisionsOf, type SeenOrder } from '../observers/order-status.ts';
 import { OrderWatcher } from '../observers/order-watcher.ts';
 import { ServiceObserver } from '../observers/service-observer.ts';
 import type { Decisions } from '../outcomes/confirmations.ts';
+import { auditService } from '../service-audit/audit-service.ts';
+import { RECOVERY_MS, type Service } from '../service-audit/check.ts';
+import { isBuyerOfCheck, Sale } from '../service-audit/sale.ts';
 import { createVenues, seatsFor } from '../shop/sale-stack.ts';
 import type { ServiceStack } from '../shop/service-stack.ts';
 import { StartSteps } from '../shop/start-steps.ts';
-import { type Answers, askAgain, type NewOrders } from '../verdict/ask-again.ts';
-import { readOrders } from '../verdict/outside-check.ts';
-import { raceOrders } from '../verdict/race-orders.ts';
-import { expectedLoss } from '../verdict/sale-verdict.ts';
-import { serviceVerdict } from '../verdict/service-verdict.ts';
-import { RECOVERY_MS, type Rest, waitForRest, type Work } from '../verdict/wait-for-rest.ts';
 import { checkService, watchDriver } from './check-service.ts';
 import { type Aftermath, SaleTrial, type TrialOptions } from './sale-trial.ts';
 
 /** With stores that outlive a test, its seats begin at a random number, so that earlier tests have not sold them. */
 const MAX_FIRST_SEAT = 500_000;
 const POLL_MS = 100;
-/** After a worker was killed, the workers read up to this many records of each partition again. */
-const RECORDS_READ_AGAIN = 20;
 
 export class ServiceTrial extends SaleTrial {
   protected readonly observer: ServiceObserver;
@@ -47,6 +39,12 @@ export class ServiceTrial extends SaleTrial {
   readonly #steps: StartSteps;
   /** Rejects if the driver blocks its process, or returns what it must not. */
   readonly #mistake = Promise.withResolvers<never>();
+  readonly #status = new DriverStatus((id) =>
+    this.generator.call('status', id).catch((error: unknown) => {
+      this.#mistake.reject(error);
+      return 'PENDING' as const;
+    }),
+  );
 
   /** Of the sale, without the requests that follow its check. */
   #partitions: Partition[] | undefined;
@@ -63,7 +61,7 @@ export class ServiceTrial extends SaleTrial {
     if (stack) this.faults = resources.use(new FaultInjector(stack, this.settings, plan.topic ?? null));
     if (this.faults) this.faults.isAlive = (name, signal) => this.#isAlive(name, signal);
     this.observer = resources.use(new ServiceObserver(stack?.endpoints.brokers ?? this.context.external.brokers, plan));
-    this.watcher = resources.use(new OrderWatcher(this.#readStatus, 'unordered'));
+    this.watcher = resources.use(new OrderWatcher(this.#status.read, 'unordered'));
   }
 
   async open(): Promise<void> {
@@ -78,8 +76,9 @@ export class ServiceTrial extends SaleTrial {
   override async measure(rate: number, listener: MeasurementListener): Promise<void> {
     // Orders of the warm-up that still wait would take the workers' time away from the measured ones.
     await this.#settle(this.context.signal);
+    await this.#explaining(this.generator.call('forgetPurchases'), false);
     this.watcher[Symbol.dispose]();
-    this.watcher = this.resources.use(new OrderWatcher(this.#readStatus, 'unordered'));
+    this.watcher = this.resources.use(new OrderWatcher(this.#status.read, 'unordered'));
     // During a fault, a process may exit and be restarted, as in a deployment.
     await this.#explaining(super.measure(rate, listener), this.settings.fault === 'none');
   }
@@ -87,7 +86,7 @@ export class ServiceTrial extends SaleTrial {
   protected check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
     const time = `${this.plan.settleMs / 1000} s`;
     this.context.onProgress(`checking ${load.orders.length} orders, with up to ${time} for each decision`, 'checking');
-    return Promise.race([this.#check(load, signal), this.#mistake.promise]);
+    return Promise.race([this.#check(signal), this.#mistake.promise]);
   }
 
   protected async describe({ verdict }: Aftermath): Promise<Partial<Measurement>> {
@@ -104,83 +103,51 @@ export class ServiceTrial extends SaleTrial {
     };
   }
 
-  async #check({ failures, counts }: LoadResult, signal: AbortSignal): Promise<Aftermath> {
-    const { plan, settings, watcher } = this;
-    const hadFault = settings.fault !== 'none';
-    const audit = this.observer.audit(watcher.orders, Boolean(this.#stack?.cluster));
-    const readLog = () => audit && until('the log can be read', () => audit.look(), { timeoutMs: RECOVERY_MS, signal });
-    const look = async (): Promise<Work> => ({ undecided: watcher.backlog, ...((await readLog()) ?? UNSEEN_LOG) });
-    const untilRest = () => waitForRest(look, { settleMs: plan.settleMs, hadFault, signal });
-    const rest = await untilRest();
-    const observedUntil = steadyNow();
-    // Further work would only delay the verdict on a service that is stuck.
-    const isStuck = Boolean(rest.unread) || (rest.undecided > 0 && expectedLoss(settings) === 'none');
-    const hasReadAgain = isStuck ? null : await this.#readAgain(rest, untilRest, signal);
-    watcher[Symbol.dispose]();
-    const silenceMs = hadFault ? RECOVERY_MS : STATUS_TIMEOUT_MS;
-    const orders = await readOrders(watcher.orders, this.#readStatus, { waitMs: 0, silenceMs, signal });
-    const decisions = await this.#decisionsOf(orders);
-    this.#partitions = await this.observer.partitions();
-    const checked = serviceVerdict({
-      ...{ topic: plan.topic, group: plan.group, orders, rest, failures, hasReadAgain },
-      unanswered: counts.undecided,
-      afterFaults: hadFault ? await this.#askAgain(orders, signal) : null,
-      races: isStuck ? { orders: [], failures: [] } : await this.#race(orders, signal),
-      knowsAllBuyers: this.#stack !== null,
-      expectedLoss: expectedLoss(settings) === 'none' ? 'none' : 'possible',
+  async #check(signal: AbortSignal): Promise<Aftermath> {
+    const { plan, settings, generator, watcher, observer } = this;
+    const [stack, status] = [this.#stack, this.#status];
+    const sale = new Sale(watcher.orders, this.#hall.map(Number), this.#buyerPrefix, {
+      order: (purchase) => generator.call('order', purchase, RECOVERY_MS),
+      purchases: () => generator.call('purchases'),
+      readStatus: status.read,
+      clock: status,
+      signal,
     });
-    return { ...checked, decisions, observedUntil };
+    const workers = this.faults?.processes(stack?.running('worker').map(({ name }) => name) ?? []) ?? [];
+    const providerUrl = stack?.endpoints.paymentSimulatorUrl;
+    const service: Service = {
+      ...{ ...plan, settings, sale, signal },
+      log: observer.client ? { client: observer.client, firstOffsets: observer.firstOffsets } : null,
+      started: stack && { databaseUrl: stack.endpoints.databaseUrl, workers },
+      readBooks: providerUrl === undefined ? null : () => readBooks(providerUrl),
+    };
+    this.#partitions = await observer.partitions();
+    const checked = await auditService(service, status, () => watcher[Symbol.dispose]());
+    return { ...checked, decisions: await this.#decisionsOf(sale.orders) };
   }
 
-  async #askAgain(sold: readonly SeenOrder[], signal: AbortSignal): Promise<Answers> {
-    // A service may keep its idempotency keys in Redis.
-    const keepsKeys = !saleFaults(this.settings).some((fault) => victimOf(fault) === 'redis' && fault.type !== 'pause');
-    return this.#withStatus(await askAgain(sold, this.#place, keepsKeys), signal);
-  }
-
-  /** A kill seldom falls between a worker's write and its commit, so the test takes the last commits back. */
-  async #readAgain(rest: Rest, untilRest: () => Promise<Rest>, signal: AbortSignal): Promise<boolean | null> {
-    const workers = this.#stack?.running('worker').map(({ name }) => name) ?? [];
-    const isKilled = (fault: SaleFault): boolean => fault.type === 'kill' && workers.includes(fault.process);
-    if (!saleFaults(this.settings).some(isKilled)) return null;
-    if (rest.unread === null) return false;
-    const rewind = () => this.observer.rewind(RECORDS_READ_AGAIN).then(() => true);
-    const untilRewound = () => until('the workers have left their group', rewind, { timeoutMs: RECOVERY_MS, signal });
-    const isRewound = await this.faults?.whileStopped(workers, untilRewound).catch(() => false);
-    return isRewound === true && (await untilRest()).unread === 0;
-  }
-
-  /** The seats of a target may belong to other buyers. */
-  async #race(orders: readonly SeenOrder[], signal: AbortSignal): Promise<NewOrders | null> {
-    const unanswered = await this.generator.call('unanswered');
-    const asked = new Set([...orders.map(({ seatIds }) => Number(seatIds[0])), ...unanswered.map(({ seat }) => seat)]);
-    const freeSeats = this.#hall.map(Number).filter((seat) => !asked.has(seat));
-    if (this.#stack === null || freeSeats.length < 2) return null;
-    return this.#withStatus(await raceOrders(freeSeats, this.#buyerPrefix, this.#place), signal);
-  }
-
-  readonly #place = (claim: Claim) => this.generator.call('order', claim, RECOVERY_MS);
-
-  async #withStatus<Found extends NewOrders>(answers: Found, signal: AbortSignal): Promise<Found> {
-    const limits = { waitMs: RECOVERY_MS, silenceMs: RECOVERY_MS, signal };
-    return { ...answers, orders: await readOrders(answers.orders, this.#readStatus, limits) };
-  }
-
-  readonly #readStatus: ReadStatus = async ({ orderId, seatIds }) => {
-    const status = await this.generator.call('status', orderId).catch(this.#mistake.reject);
-    if (typeof status !== 'string') return status ?? { problem: 'the driver has failed' };
-    return { status, seats: seatIds.map((seatId) => ({ seatId, status })) };
-  };
-
-  /** A service without a filter accepts every competitor, and turns the losers away later. */
+  /**
+   * A service without a filter accepts every competitor, and turns the losers away later. A bad card turns its buyer away
+   * too, and the audit of the money judges whether the card was bad.
+   */
   async #decisionsOf(orders: readonly SeenOrder[]): Promise<Decisions> {
-    const unanswered = await Promise.race([this.generator.call('unanswered'), this.#mistake.promise]);
-    const kept = orders.flatMap(({ status, userId, seatIds }) =>
-      status === 'REJECTED' ? [] : { buyer: userId, seat: Number(seatIds[0]) },
+    const purchases = await Promise.race([this.generator.call('purchases'), this.#mistake.promise]);
+    const rejected = new Set(
+      orders.flatMap(({ status, idempotencyKey }) => (status === 'REJECTED' ? idempotencyKey : [])),
     );
-    const holders = Map.groupBy([...unanswered, ...kept], ({ seat }) => seat);
-    return decisionsOf(orders, ({ userId, seatIds }) =>
-      (holders.get(Number(seatIds[0])) ?? []).some(({ buyer }) => buyer !== userId),
+    const mayHaveHeld = (purchase: SentPurchase): boolean =>
+      purchase.response === 'accepted'
+        ? !rejected.has(purchase.key) || purchase.seats.length > 1
+        : mayHaveUnknownOrder(purchase);
+    const holders = Map.groupBy(
+      purchases.filter(mayHaveHeld).flatMap(({ buyer, seats }) => seats.map((seat) => ({ buyer, seat }))),
+      ({ seat }) => String(seat),
+    );
+    return decisionsOf(
+      orders,
+      ({ status, userId, seatIds }) =>
+        status !== 'REJECTED' ||
+        seatIds.some((seatId) => holders.get(seatId)?.some(({ buyer }) => buyer !== userId && !isBuyerOfCheck(buyer))),
     );
   }
 

@@ -37,7 +37,8 @@ export function defaultLimits(settings: Settings, load: Partial<LoadPlan> = {}, 
 function simulatedDelayMs(settings: Settings, simulated?: Simulated): number {
   const { workPerSeatMs = settings['work-per-seat'], replicaDistanceMs = settings['replica-distance'] } =
     simulated ?? {};
-  const seats = parseMix(settings.mix).pairs > 0 ? 2 : 1;
+  const { pairs, fours } = parseMix(settings.mix);
+  const seats = fours > 0 ? 4 : pairs > 0 ? 2 : 1;
   const providerMs = Math.max(settings['provider-latency'], settings['provider-p99']);
   return seats * workPerSeatMs + 2 * replicaDistanceMs + providerMs;
 }

@@ -1,6 +1,6 @@
 /** Checks a sale with nothing but the status of its orders, which the public API of a shop or a driver reports. */
 import { eventIdOf } from '@seatlog/booking';
-import { systemSleep } from '@seatlog/runtime';
+import { type Clock, systemClock, systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
 import { type Expectation, MAX_EXAMPLES, type Outcome } from '../../run/verdict.ts';
 import { readInto, type ReadStatus, type SeenOrder } from '../observers/order-status.ts';
@@ -26,17 +26,25 @@ interface Knowledge {
   readonly rivals?: readonly SeenOrder[];
 }
 
-const hasEnded = ({ status, isCancelled }: SeenOrder): boolean =>
-  isTerminal(status) && !(isCancelled === true && status === 'CONFIRMED');
+export const hasEnded = ({ status, isCancelled }: SeenOrder): boolean =>
+  (isTerminal(status) || status === 'DECLINED') && !(isCancelled === true && status === 'CONFIRMED');
 const isUnknown = ({ status }: SeenOrder): boolean => status === 'UNKNOWN';
 const isRevoked = ({ wasConfirmed, status }: SeenOrder): boolean =>
-  wasConfirmed === true && (status === 'PENDING' || status === 'REJECTED');
+  wasConfirmed === true && ['PENDING', 'REJECTED', 'DECLINED'].includes(status);
 export const nameOf = ({ orderId, seatIds }: SeenOrder): string => `order ${orderId} for seat ${seatIds.join(' and ')}`;
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Returns no sentence if nothing was found. */
 export function sentence(found: readonly SeenOrder[], what: string, example: LossOf = nameOf): string[] {
   return found[0] ? [`${counted(found.length, 'order')} ${what}. For example: ${example(found[0])}.`] : [];
+}
+
+interface ReadLimits {
+  readonly waitMs: number;
+  readonly silenceMs: number;
+  readonly signal: AbortSignal;
+  /** Measures both times. */
+  readonly clock?: Pick<Clock, 'monotonic'>;
 }
 
 /**
@@ -46,19 +54,19 @@ export function sentence(found: readonly SeenOrder[], what: string, example: Los
 export async function readOrders(
   watched: readonly SeenOrder[],
   readStatus: ReadStatus,
-  { waitMs, silenceMs, signal }: { readonly waitMs: number; readonly silenceMs: number; readonly signal: AbortSignal },
+  { waitMs, silenceMs, signal, clock = systemClock }: ReadLimits,
 ): Promise<SeenOrder[]> {
   // They are copies, so that the late response to an earlier poll changes nothing.
   const orders = watched.map((order): SeenOrder => ({ ...order, status: 'UNKNOWN', soldSeatIds: [] }));
-  let progressAt = performance.now();
-  const quietMs = (): number => performance.now() - progressAt;
+  let progressAt = clock.monotonic();
+  const quietMs = (): number => clock.monotonic() - progressAt;
   const poll = async (open: Iterable<SeenOrder>): Promise<void> => {
     for (const order of open) {
       if (signal.aborted || quietMs() > Math.max(waitMs, silenceMs)) return;
       const wasUnknown = isUnknown(order);
       if ((await readInto(order, readStatus)) === null) continue;
       order.decidedAt = order.status === 'PENDING' ? undefined : (order.decidedAt ?? order.checkedAt);
-      if (wasUnknown || hasEnded(order)) progressAt = performance.now();
+      if (wasUnknown || hasEnded(order)) progressAt = clock.monotonic();
     }
   };
   for (;;) {

@@ -47,8 +47,8 @@ export function checkMoney(facts: AuditFacts): readonly Violation[] {
     }
     const found: Violation[] = [];
     const { capturedAmount, status, createdAt } = payment;
-    const refunded = refundedOf(payment);
-    if (!addsUp(payment, record, sold)) {
+    const { refunded, isBalanced, isOpen } = judgePayment(payment, sold, record);
+    if (!isBalanced) {
       const message = `${subject}: ${capturedAmount} captured and ${refunded} refunded, but its live seats cost ${sold}`;
       found.push(violation('money-differs', message, ids));
     }
@@ -57,11 +57,24 @@ export function checkMoney(facts: AuditFacts): readonly Violation[] {
       found.push(violation('dispute-unnoticed', `${subject} has the dispute ${dispute.id} (${dispute.status})`, ids));
     }
     const isOverdue = createdAt < orphansBefore - (status === 'authorized' ? 0 : CHALLENGE_MS);
-    if (OPEN.has(status) && (isKnown || isOverdue)) {
+    if (isOpen && (isKnown || isOverdue)) {
       found.push(violation('authorization-open', `${subject} is still ${status}`, ids));
     }
     return found;
   });
+}
+
+export interface JudgedPayment {
+  readonly refunded: number;
+  /** Whether the provider has kept the price of the seats, and no more. */
+  readonly isBalanced: boolean;
+  /** Whether it still holds money on the card, or can. */
+  readonly isOpen: boolean;
+}
+
+/** The rules for one payment, whose seats cost `sold`. The audit of a user's own service applies them too. */
+export function judgePayment(payment: ProviderPayment, sold: number, record?: PaymentFact): JudgedPayment {
+  return { refunded: refundedOf(payment), isBalanced: addsUp(payment, record, sold), isOpen: OPEN.has(payment.status) };
 }
 
 export function moneyWarnings(facts: AuditFacts): readonly string[] {

@@ -15,7 +15,9 @@ export interface BookedPayment extends ProviderPayment {
 export function pageOfBooks(account: Account, afterId: string | null): BookedPayment[] {
   const all = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, afterId: null, limit: PAGE_SIZE };
   return account.page('payments', { ...all, afterId }, null).map((payment) => {
-    const refunds = account.page('refunds', all, payment.id).map((row) => toRefund(toRefundObject(row) as Stripe.Refund));
+    const refunds = account
+      .page('refunds', all, payment.id)
+      .map((row) => toRefund(toRefundObject(row) as Stripe.Refund));
     const intent = toIntentObject(payment, '') as Stripe.PaymentIntent;
     return { ...toPayment(intent, refunds.toReversed()), cardToken: payment.cardToken };
   });

@@ -66,9 +66,13 @@ export const endpoints: Readonly<Record<`${'GET' | 'POST'} /v1/${string}`, Endpo
       account.page('payments', page, null).map((payment) => toIntentObject(payment, publicUrl)),
     ),
   'GET /v1/refunds': (account, { parameters }) =>
-    list('refunds', parameters, (page) => account.page('refunds', page, parameters.get('payment_intent')).map(toRefundObject)),
+    list('refunds', parameters, (page) =>
+      account.page('refunds', page, parameters.get('payment_intent')).map(toRefundObject),
+    ),
   'GET /v1/disputes': (account, { parameters }) =>
-    list('disputes', parameters, (page) => account.page('disputes', page, parameters.get('payment_intent')).map(toDisputeObject)),
+    list('disputes', parameters, (page) =>
+      account.page('disputes', page, parameters.get('payment_intent')).map(toDisputeObject),
+    ),
 };
 
 /**
@@ -107,6 +111,7 @@ function cardOf(parameters: URLSearchParams): string {
     parameters.get('automatic_payment_methods[allow_redirects]') === 'never' ||
     namesOf(parameters).some((name) => name.endsWith('payment_method_types'));
   if (excludesRedirects || parameters.has('return_url')) return card;
-  const message = 'A payment method may redirect. Send return_url, or automatic_payment_methods[allow_redirects]=never.';
+  const message =
+    'A payment method may redirect. Send return_url, or automatic_payment_methods[allow_redirects]=never.';
   throw new StripeApiError(400, message, { param: 'return_url' });
 }

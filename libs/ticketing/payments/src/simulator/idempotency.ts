@@ -50,7 +50,8 @@ export function executeOnce(
   // Go's SDK sends the entries of a map in a random order.
   const request = hashOf(body.split('&').sort().join('&'));
   const stored = storedResponse(store, key, lifetimeMs);
-  if (stored && [request, hashOf(body)].includes(stored.request)) return { ...stored, headers: { 'idempotent-replayed': 'true' } };
+  if (stored && [request, hashOf(body)].includes(stored.request))
+    return { ...stored, headers: { 'idempotent-replayed': 'true' } };
   if (stored !== undefined) {
     return errorResponse(400, 'The idempotency key was used with other parameters.', { type: 'idempotency_error' });
   }

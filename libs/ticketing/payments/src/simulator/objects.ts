@@ -71,7 +71,9 @@ export function toIntentObject(payment: Payment, publicUrl: string): object {
     cancellation_reason: reason === EXPIRED ? reason : null,
     last_payment_error: reason === null || reason === EXPIRED ? null : cardErrorOf(reason),
     next_action: status === 'requires_action' ? { type: 'redirect_to_url', redirect_to_url: redirect } : null,
-    payment_method: isPaymentMethod(cardToken) ? cardToken : { card: { fingerprint: hash('sha256', cardToken, 'base64url').slice(0, 16) } },
+    payment_method: isPaymentMethod(cardToken)
+      ? cardToken
+      : { card: { fingerprint: hash('sha256', cardToken, 'base64url').slice(0, 16) } },
     metadata: JSON.parse(payment.metadata) as unknown,
   };
 }

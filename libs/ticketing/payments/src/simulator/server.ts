@@ -111,7 +111,10 @@ function addChallenge(server: FastifyInstance, simulator: Simulator): void {
 function addBank(server: FastifyInstance, simulator: Simulator): void {
   server.get('/simulator/payments', ({ url }) => {
     const call = { parameters: new URLSearchParams(url.split('?')[1]), id: '', publicUrl: '' };
-    return simulator.actAsBank((account, { parameters }) => pageOfBooks(account, parameters.get('starting_after')), call);
+    return simulator.actAsBank(
+      (account, { parameters }) => pageOfBooks(account, parameters.get('starting_after')),
+      call,
+    );
   });
   for (const [path, endpoint] of Object.entries(bankEndpoints)) {
     server.post(path, ({ body, params }: Request) =>
