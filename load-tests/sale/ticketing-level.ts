@@ -119,7 +119,8 @@ function normalize(requested: Settings, external: ExternalServices): Settings {
   };
   if (parseMix(settings.mix).fours > 0 && settings.service === undefined)
     throw new CommandError('--mix fours needs --driver. The buyers of the shop order one seat or two.');
-  checkApiCount(settings.apis);
+  // Each API of a user's own service has a port of its own.
+  if (settings.service === undefined) checkApiCount(settings.apis);
   checkPace(settings);
   checkDates(settings);
   if (settings['replica-distance'] > 0 && brokers === 1)

@@ -9,7 +9,7 @@ export const findsPace = ({ pace = '' }: LoadOptions): boolean => bareValue(pace
 
 /** They need the routes or the settings of Seatlog's shop. */
 const WITHOUT_DRIVER: readonly OptionName[] = [
-  ...(['check', 'shard', 'fans', 'pace', 'event', 'think', 'no-keep-alive', 'key', 'apis', 'dates'] as const),
+  ...(['check', 'fans', 'pace', 'event', 'think', 'no-keep-alive', 'key', 'dates'] as const),
   ...(['mode', 'guards', 'web'] as const),
 ];
 const OF_PROVIDER: readonly OptionName[] = ['provider-latency', 'provider-p99', 'provider-limit', 'provider-faults'];

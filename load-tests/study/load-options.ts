@@ -111,7 +111,7 @@ export const SHOP_OPTIONS = {
   },
   apis: {
     value: 'n',
-    help: 'number of booking API processes, which share one address; more than one needs Linux (default: 1)',
+    help: 'number of API processes; those of the shop share one address, which needs Linux (default: 1)',
   },
   dates: {
     value: 'n',

@@ -12,7 +12,7 @@ const plan = (text: string) => planStudy(parseStudy(text, 'study.yaml'), { overr
 
 it('the file of a run repeats its service, from any folder', () => {
   const { load } = plan(
-    `${STUDY}topic: orders\nworkers: 2\nfault: [kill:worker-2@1s, kill-api, stall-postgres, lost-responses]`,
+    `${STUDY}topic: orders\nworkers: 2\napis: 2\nfault: [kill:worker-2@1s, pause:api-2:1s@1s, kill-api, stall-postgres, lost-responses]`,
   ).plan;
   expect(load?.service).toEqual({ folder: process.cwd(), commands: { api: 'npm start', worker: 'npm run worker' } });
   expect(plan(load?.file ?? '').plan.load).toEqual(load);
@@ -46,6 +46,7 @@ it.each([
 it.each([
   ['api:', 'web:', /line 2: service has no api/],
   ['worker:', 'redis:', /line 2: a process cannot have the name/],
+  ['worker:', 'api-2:', /line 2: a process cannot have the name/],
   ['worker:', 'topic:', /line 2: topic is not a command/],
   [/driver: .*/, '', /service needs a driver/],
   [/service: .*/, '', /--driver needs a service/],

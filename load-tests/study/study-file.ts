@@ -18,7 +18,7 @@ const MAX_QUESTION_LENGTH = 500;
 const MAX_COMMANDS = 20;
 const PROCESS_NAME = /^[a-z][a-z0-9-]{0,39}$/;
 /** The names of the processes that a test starts or numbers itself. */
-const RESERVED_NAME = /^(postgres|redis|generator|(broker|controller)-.*|worker-\d+)$/;
+const RESERVED_NAME = /^(postgres|redis|generator|(broker|controller)-.*|(worker|api)-\d+)$/;
 
 export interface Question {
   /** Safe in a path. */

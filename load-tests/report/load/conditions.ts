@@ -124,7 +124,7 @@ function shopText(target: string | undefined, settings: Settings, { shop, member
     fault?.spans && settings.brokers > 1 && `a session timeout of ${formatMs(settings['session-timeout'])}`,
     plural(settings.partitions, 'partition'),
     plural(settings.workers, 'worker'),
-    isShop && plural(settings.apis, 'API'),
+    (isShop || settings.apis > 1) && plural(settings.apis, 'API'),
     isShop && plural(brokers, 'broker'),
   ];
   if (!isShop) return `Service: the commands of the study, which were started for ${present(parts).join(', ')}.`;

@@ -33,21 +33,23 @@ export class DriverCalls {
   readonly purchases = new Purchases();
   readonly #errors = new DriverErrors();
   readonly #driver: Driver;
-  readonly #url: string;
+  readonly #urls: readonly string[];
+  /** The APIs take turns. Polls have their own count, so that two simultaneous orders always reach different APIs. */
+  readonly #turns = { order: 0, status: 0 };
 
-  static async load(file: string, url: string): Promise<DriverCalls> {
+  static async load(file: string, urls: readonly string[]): Promise<DriverCalls> {
     const module = (await import(pathToFileURL(file).href).catch((error: unknown) => {
       throw new Error(`The driver ${basename(file)} cannot be loaded: ${String(error)}`);
     })) as Exports;
     const driver = module.default?.default ?? module.default ?? module;
     const missing = (['order', 'status'] as const).find((name) => typeof driver[name] !== 'function');
-    if (missing === undefined) return new DriverCalls(driver as Driver, url);
+    if (missing === undefined) return new DriverCalls(driver as Driver, urls);
     throw new Error(`The driver ${basename(file)} has no function ${missing}. Write export default { order, status }.`);
   }
 
-  private constructor(driver: Driver, url: string) {
+  private constructor(driver: Driver, urls: readonly string[]) {
     this.#driver = driver;
-    this.#url = url.replace(/\/$/, '');
+    this.#urls = urls.map((url) => url.replace(/\/$/, ''));
   }
 
   /** Repeats the request while it fails and the patience lasts. `onCall` hears of each request. */
@@ -109,15 +111,16 @@ export class DriverCalls {
   }
 
   async #call(
-    name: keyof Driver,
+    name: 'order' | 'status',
     timeoutMs: number,
     call: (request: DriverRequest) => unknown,
     seat?: number,
   ): Promise<{ readonly value: unknown } | Failed> {
+    const url = this.#urls[this.#turns[name]++ % this.#urls.length] ?? '';
     const late = new AbortController();
     using _timer = setTimeout(() => late.abort(), timeoutMs);
     try {
-      return { value: await abortable(Promise.try(call, { url: this.#url, signal: late.signal }), late.signal) };
+      return { value: await abortable(Promise.try(call, { url, signal: late.signal }), late.signal) };
     } catch (error) {
       if (late.signal.aborted)
         return this.#errors.failureOf(

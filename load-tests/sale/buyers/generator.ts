@@ -56,6 +56,8 @@ export interface GeneratorJob extends Omit<SiteOptions, 'url'> {
   readonly bookingApiUrl: string;
   /** Path of the driver, if that address is not a shop's. The ids of the seats are then numbers. */
   readonly driver?: string | undefined;
+  /** The addresses of all APIs of a service, if it has several. */
+  readonly apiUrls?: readonly string[] | undefined;
   readonly venues: Readonly<Record<Phase, SeatsOnSale>>;
   /** Without any, a buyer who needs one creates it. */
   readonly sessions: number;
@@ -136,7 +138,7 @@ export class Generator {
   /** Creates the sessions of the buyers in advance, like visitors who open the shop before the sale. */
   static async prepare(job: GeneratorJob, ports: GeneratorPorts): Promise<Generator> {
     if (job.driver !== undefined)
-      return new Generator(job, ports, [], await DriverCalls.load(job.driver, job.bookingApiUrl));
+      return new Generator(job, ports, [], await DriverCalls.load(job.driver, job.apiUrls ?? [job.bookingApiUrl]));
     const api = new BookingApi(job.bookingApiUrl, job.settings.connections);
     const sessions = await Promise.all(Array.from({ length: job.sessions }, () => createSession(api)));
     await api.close();

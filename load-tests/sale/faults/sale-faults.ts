@@ -120,9 +120,15 @@ export const instanceNames = (service: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => (index === 0 ? service : `${service}-${index + 1}`));
 
 /** Returns each process of a user's own service, and the name of its command. */
-export const serviceProcesses = ({ service = '', workers }: Settings): (readonly [name: string, command: string])[] =>
+export const serviceProcesses = ({
+  service = '',
+  workers,
+  apis,
+}: Settings): (readonly [name: string, command: string])[] =>
   (service.match(/\S+/g) ?? []).flatMap((command) =>
-    instanceNames(command, command === 'worker' ? workers : 1).map((name) => [name, command] as const),
+    instanceNames(command, command === 'worker' ? workers : command === 'api' ? apis : 1).map(
+      (name) => [name, command] as const,
+    ),
   );
 
 function processNames(settings: Settings): readonly string[] {

@@ -7,7 +7,7 @@ import { type Servers, type StackEndpoints, startServers } from '@seatlog/ticket
 import { type Service, SET_UP } from '../../run/plan/load-plan.ts';
 import type { Settings } from '../../run/plan/settings.ts';
 import { SetUpError, type SubjectContext } from '../../run/runner/subject.ts';
-import { serviceProcesses } from '../faults/sale-faults.ts';
+import { instanceNames, serviceProcesses } from '../faults/sale-faults.ts';
 import { connectTo } from './order-log.ts';
 import { serverOptions, simulatorSettingsOf } from './sale-stack.ts';
 import { serviceEnvironment } from './service-environment.ts';
@@ -43,7 +43,8 @@ async function withProvider(servers: Servers, context: SubjectContext, settings:
 }
 
 export class ServiceStack implements AsyncDisposable {
-  readonly url: string;
+  /** The address of each API process, by its name. */
+  readonly apiUrls: ReadonlyMap<string, string>;
   /** The servers, and the processes of the service that have started. */
   readonly processes: Map<string, ManagedProcess>;
   readonly cluster: Servers['cluster'];
@@ -59,7 +60,7 @@ export class ServiceStack implements AsyncDisposable {
   readonly #stopping = new AbortController();
 
   static async open(context: SubjectContext, settings: Settings, service: Service): Promise<ServiceStack> {
-    const port = await freePort();
+    const ports = await Promise.all(Array.from({ length: settings.apis }, () => freePort()));
     const options = serverOptions(context, settings);
     const brokerProperties = {
       ...options.brokerProperties,
@@ -73,12 +74,19 @@ export class ServiceStack implements AsyncDisposable {
       /^(migrations|topics|seed)$/.test(progress.step) || options.onProgress?.(progress);
     const servers = await startServers({ ...options, brokerProperties, onProgress });
     const all = settings.provider === 'simulated' ? await withProvider(servers, context, settings) : servers;
-    return new ServiceStack(context, settings, service, all, port);
+    return new ServiceStack(context, settings, service, all, ports);
   }
 
-  constructor(context: SubjectContext, settings: Settings, service: Service, servers: Servers, port: number) {
+  constructor(
+    context: SubjectContext,
+    settings: Settings,
+    service: Service,
+    servers: Servers,
+    apiPorts: readonly number[],
+  ) {
     // A service that listens on `localhost` may have only one of its two addresses.
-    this.url = `http://localhost:${port}`;
+    const names = instanceNames('api', apiPorts.length);
+    this.apiUrls = new Map(names.map((name, index) => [name, `http://localhost:${apiPorts[index]}`]));
     this.processes = new Map(servers.processes);
     this.cluster = servers.cluster;
     this.endpoints = servers.endpoints;
@@ -93,7 +101,7 @@ export class ServiceStack implements AsyncDisposable {
     return serviceEnvironment(process.env, this.endpoints);
   }
 
-  /** Runs the set-up, starts the processes, and resolves when the API accepts connections. */
+  /** Runs the set-up, starts the processes, and resolves when each API accepts connections. */
   async start(steps: StartSteps): Promise<void> {
     if (SET_UP in this.#service.commands) {
       const setUp = await this.#run(SET_UP, SET_UP);
@@ -109,7 +117,10 @@ export class ServiceStack implements AsyncDisposable {
         this.#crash.reject(new SetUpError(`${name} exited with ${exitText(exit)}.${hint}\n${lastLines(process)}`));
       });
     }
-    const port = Number(new URL(this.url).port);
+    for (const [name, url] of this.apiUrls) await this.#waitForApi(name, Number(new URL(url).port), steps);
+  }
+
+  async #waitForApi(name: string, port: number, steps: StartSteps): Promise<void> {
     const accepts = async (): Promise<boolean> => {
       const socket = connect(port, 'localhost');
       await once(socket, 'connect').finally(() => socket.destroy());
@@ -117,7 +128,7 @@ export class ServiceStack implements AsyncDisposable {
     };
     const { signal } = this.#stopping;
     const open = until('the port is open', accepts, { intervalMs: 100, timeoutMs: Infinity, signal });
-    await steps.wait(`api to listen on the port in its variable PORT, ${port}`, open, this.running('api'));
+    await steps.wait(`${name} to listen on the port in its variable PORT, ${port}`, open, this.running('api'));
   }
 
   /** Returns the processes of one command. */
@@ -127,7 +138,7 @@ export class ServiceStack implements AsyncDisposable {
     );
   }
 
-  /** Of the commands that are running. One worker stands for all. */
+  /** Of the commands that are running. The first process of each stands for all. */
   logs(): string[] {
     return this.#own.filter(({ name, isRunning }) => isRunning && name in this.#service.commands).map(lastLines);
   }
@@ -143,7 +154,7 @@ export class ServiceStack implements AsyncDisposable {
     const environment = {
       ...this.environment,
       // Some frameworks listen in every process, so each gets a port of its own.
-      PORT: name === 'api' ? new URL(this.url).port : String(await freePort()),
+      PORT: URL.parse(this.apiUrls.get(name) ?? '')?.port ?? String(await freePort()),
       ACKS: this.#settings.acks,
       PARTITIONS: String(this.#settings.partitions),
       WORK_PER_SEAT_MS: String(this.#settings['work-per-seat']),

@@ -10,12 +10,14 @@ import type { Attempt, SeriesPoint } from '../../run/run-folder/attempt.ts';
 import type { RunFolder } from '../../run/run-folder/run-folder.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import type { LoadResult } from '../buyers/generator.ts';
+import { type AuditedOrder, joinAudits } from './driver-shards.ts';
 import { addLoads, addNumbers, measureLoad } from './measure-load.ts';
 import { measureSale } from '../measures/measure-sale.ts';
 import type { ShopSigns } from '../measures/measured-sale.ts';
 import { decisionsOf, type SeenOrder } from '../observers/order-status.ts';
 import { type Stores, withFullAudit } from '../verdict/full-audit.ts';
 import { outsideVerdict } from '../verdict/outside-check.ts';
+import type { Aftermath } from './sale-trial.ts';
 import { JOURNAL_FILE, ORDERS_FILE } from './target-trial.ts';
 
 const MAX_FILE_BYTES = 500 * 2 ** 20;
@@ -27,7 +29,10 @@ interface ShardRun {
   readonly attempt: Attempt;
   readonly details: {
     readonly load: LoadResult;
-    readonly seatMapViolations: readonly string[];
+    /** Only of a shop. */
+    readonly seatMapViolations?: readonly string[];
+    /** Only with a driver. */
+    readonly observedUntil?: number;
     readonly signs: ShopSigns;
   };
 }
@@ -42,7 +47,7 @@ export async function mergeShards(
   const orders = shards.flatMap(({ path }) =>
     readTextFile(join(path, ORDERS_FILE), { maxBytes: MAX_FILE_BYTES })
       .split('\n')
-      .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as SeenOrder))),
+      .flatMap((line) => (line === '' ? [] : (JSON.parse(line) as SeenOrder & AuditedOrder))),
   );
   const loads = shards.map(({ details }) => details.load);
   const beganAt = Math.min(...loads.map((one) => one.beganAt));
@@ -54,16 +59,16 @@ export async function mergeShards(
     sellingMs: endedAt - beganAt,
     seconds: first.attempt.seconds,
   };
-  const outside = outsideVerdict(
-    orders,
-    shards.flatMap(({ details }) => details.seatMapViolations),
-  );
-  const journal = stores ? shards.flatMap(({ path }) => readJournal(join(path, JOURNAL_FILE))) : [];
-  const sale = { journal, load, settings: first.plan.cells[0]?.settings as Settings, signal };
-  const { lostOrderIds, ...checked } = await withFullAudit(outside, stores, sale, first.load.settleMs);
+  const isDriven = first.load.driver !== undefined;
+  const attempts = shards.map(({ attempt }) => attempt);
+  const { lostOrderIds, decisions, observedUntil, ...checked } = isDriven
+    ? {
+        ...joinAudits(attempts, orders),
+        observedUntil: Math.max(...shards.map(({ details }) => details.observedUntil ?? 0)),
+      }
+    : await auditShop(shards, load, stores, signal);
   const kept = orders.filter(({ orderId }) => !lostOrderIds?.has(orderId));
-  const observedUntil = kept.reduce((last, { checkedAt = 0 }) => Math.max(last, checkedAt), endedAt);
-  const ending = { decisions: decisionsOf(kept), observedUntil, lostOrderIds };
+  const ending = { decisions, observedUntil, lostOrderIds };
   const measured = measureLoad(load, ending);
   const tables = measureSale({ ...first.details.signs, ...load, ...ending, orders: kept });
   const worst = (name: string) => ({ [name]: Math.max(...shards.map(({ attempt }) => attempt.figures[name] ?? 0)) });
@@ -72,6 +77,8 @@ export async function mergeShards(
     ...first.attempt,
     ...measured,
     ...tables,
+    // A driver does not say where an order spends its time, or which member handles it.
+    ...(isDriven && { stages: first.attempt.stages, members: first.attempt.members }),
     ...checked,
     figures: {
       ...worst('standstillMs'),
@@ -93,6 +100,27 @@ export async function mergeShards(
   };
 }
 
+async function auditShop(
+  shards: readonly ShardRun[],
+  load: LoadResult & { readonly orders: readonly SeenOrder[] },
+  stores: Stores | undefined,
+  signal: AbortSignal,
+): Promise<Aftermath> {
+  const [first] = shards as [ShardRun];
+  const orders: readonly SeenOrder[] = load.orders;
+  const outside = outsideVerdict(
+    orders,
+    shards.flatMap(({ details }) => details.seatMapViolations ?? []),
+  );
+  const journal = stores ? shards.flatMap(({ path }) => readJournal(join(path, JOURNAL_FILE))) : [];
+  const sale = { journal, load, settings: first.plan.cells[0]?.settings as Settings, signal };
+  const checked = await withFullAudit(outside, stores, sale, first.load.settleMs);
+  const kept = orders.filter(({ orderId }) => !checked.lostOrderIds?.has(orderId));
+  const endedAt = load.beganAt + load.sellingMs;
+  const observedUntil = kept.reduce((last, { checkedAt = 0 }) => Math.max(last, checkedAt), endedAt);
+  return { ...checked, decisions: decisionsOf(kept), observedUntil };
+}
+
 function readShard(folder: RunFolder): ShardRun {
   const { plan, attempts } = folder.read();
   const [attempt] = attempts;
@@ -100,6 +128,8 @@ function readShard(folder: RunFolder): ShardRun {
   if (attempt === undefined || attempt.status === 'failed')
     throw new CommandError(`The shard in ${folder.path} has no result. ${attempt?.why ?? 'It has not finished.'}`);
   if (attempt.isInterrupted) throw new CommandError(`The shard in ${folder.path} was interrupted.`);
+  if (attempt.checkError !== undefined && plan.load.driver !== undefined)
+    throw new CommandError(`The shard in ${folder.path} has no audit. ${attempt.checkError}`);
   if (attempt.buyers === undefined)
     throw new CommandError(
       `The shard in ${folder.path} lacks the outcomes of its buyers. Merge it with the release that made it.`,
@@ -111,9 +141,11 @@ function readShard(folder: RunFolder): ShardRun {
 function checkComplete(shards: readonly ShardRun[]): ShardRun {
   const [first] = shards;
   if (first === undefined) throw new CommandError('Name the folders of the shards.');
-  const shared = ({ plan, load: { event, curve, startAt, shard } }: ShardRun) => {
+  const shared = ({ plan, load: { event, curve, startAt, shard, driver } }: ShardRun) => {
     const { rate, seconds, profile, crowd } = plan.cells[0]?.settings ?? {};
-    return { event, 'start-at': startAt, stages: curve, shard: shard?.count, rate, seconds, profile, crowd };
+    // The path of the driver may differ between machines.
+    const buyers = { driver: driver !== undefined, rate, seconds, profile, crowd };
+    return { event, 'start-at': startAt, stages: curve, shard: shard?.count, ...buyers };
   };
   for (const other of shards) {
     const expected = new Map(Object.entries(shared(first)));

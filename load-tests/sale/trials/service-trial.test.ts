@@ -47,7 +47,7 @@ async function start({
   const settings = { ...defaultSettings, rate: 1, seats: 20, service: 'api' };
   const endpoints = { brokers: broker.address, databaseUrl: '', redisUrl: '' };
   const servers = { processes: new Map(), cluster: null, endpoints, async [Symbol.asyncDispose]() {} };
-  const stack = service ? new ServiceStack(context, settings, service, servers, await freePort()) : null;
+  const stack = service ? new ServiceStack(context, settings, service, servers, [await freePort()]) : null;
   const options = { context, settings, seed: 1, generator: startGenerator(false, true) };
   await using trial = new ServiceTrial(options, stack, new StartSteps(context, 1000));
   return await trial.open().catch((error: unknown) => (error instanceof SetUpError ? error.message : error));

@@ -1,7 +1,9 @@
 /** One sale of a user's own service, through its driver. The study starts that service, or names its address. */
 import { randomInt } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import { readBooks } from '@seatlog/payments';
 import { abortable, errorMessage, systemRandom } from '@seatlog/runtime';
+import type { LoadPlan } from '../../run/plan/load-plan.ts';
 import type { CapacityStep, Measurement } from '../../run/run-folder/attempt.ts';
 import type { Partition } from '../../run/run-folder/sale-facts.ts';
 import { type MeasurementListener, SetUpError } from '../../run/runner/subject.ts';
@@ -21,11 +23,17 @@ import { createVenues, seatsFor } from '../shop/sale-stack.ts';
 import type { ServiceStack } from '../shop/service-stack.ts';
 import { StartSteps } from '../shop/start-steps.ts';
 import { checkService, watchDriver } from './check-service.ts';
+import { writeAuditedOrders } from './driver-shards.ts';
 import { type Aftermath, SaleTrial, type TrialOptions } from './sale-trial.ts';
 
 /** With stores that outlive a test, its seats begin at a random number, so that earlier tests have not sold them. */
 const MAX_FIRST_SEAT = 500_000;
 const POLL_MS = 100;
+
+/** Shards must begin at the same seat, so they derive it from their common start. */
+function randomFirstSeat({ shard, startAt }: LoadPlan): number {
+  return shard === undefined ? randomInt(1, MAX_FIRST_SEAT) : 1 + (crc32(String(startAt)) % (MAX_FIRST_SEAT - 1));
+}
 
 export class ServiceTrial extends SaleTrial {
   protected readonly observer: ServiceObserver;
@@ -83,10 +91,14 @@ export class ServiceTrial extends SaleTrial {
     await this.#explaining(super.measure(rate, listener), this.settings.fault === 'none');
   }
 
-  protected check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
+  protected async check(load: LoadResult, signal: AbortSignal): Promise<Aftermath> {
     const time = `${this.plan.settleMs / 1000} s`;
     this.context.onProgress(`checking ${load.orders.length} orders, with up to ${time} for each decision`, 'checking');
-    return Promise.race([this.#check(signal), this.#mistake.promise]);
+    const aftermath = await Promise.race([this.#check(signal), this.#mistake.promise]);
+    if (this.plan.shard === undefined) return aftermath;
+    writeAuditedOrders(this.context.runDirectory, load.orders, aftermath);
+    const signs = this.observer.signs(load.beganAt, load.endedAt);
+    return { ...aftermath, details: { load: { ...load, orders: [] }, observedUntil: aftermath.observedUntil, signs } };
   }
 
   protected async describe({ verdict }: Aftermath): Promise<Partial<Measurement>> {
@@ -172,23 +184,32 @@ export class ServiceTrial extends SaleTrial {
 
   async #start(): Promise<void> {
     const { context, settings, seed } = this;
-    const { driver, findsLimit, target = this.#stack?.url ?? '' } = this.plan;
+    const apiUrls = this.#stack?.apiUrls.values().toArray();
+    const { driver, findsLimit, target = apiUrls?.[0] ?? '' } = this.plan;
     const isFresh = this.#stack !== null && context.external.brokers === undefined;
-    const trialSeat = isFresh || settings.seats > 0 ? 1 : randomInt(1, MAX_FIRST_SEAT);
-    let lastSeat = trialSeat;
+    const firstSeat = isFresh || settings.seats > 0 ? 1 : randomFirstSeat(this.plan);
+    // Each shard has one trial seat, and then every n-th seat.
+    const { index, count } = this.plan.shard ?? { index: 1, count: 1 };
+    const trialSeat = firstSeat + index - 1;
+    const isOwn = (seat: number): boolean => (seat - trialSeat) % count === 0;
+    let lastSeat = firstSeat + count - 1;
     const numbered = ({ seatIds }: { readonly seatIds: readonly string[] }) => ({
       event: { eventId: '' },
-      seatIds: seatIds.map(() => String(++lastSeat)),
+      seatIds: seatIds
+        .map(() => ++lastSeat)
+        .filter(isOwn)
+        .map(String),
     });
     // The fewer seats a test of a target spans, the less likely it meets those that another test has sold.
     const seats = settings.seats || (this.#stack || findsLimit ? 0 : 2 * seatsFor(settings, settings.seconds));
     const halls = createVenues('sale', { ...settings, seats }, this.plan);
     const venues = { measurement: numbered(halls.measurement), 'warm-up': numbered(halls['warm-up']) };
+    if (venues.measurement.seatIds.length === 0) throw new Error(`The sale has fewer seats than its ${count} shards.`);
     const buyerPrefix = this.#buyerPrefix;
     this.#hall = venues.measurement.seatIds;
     this.resources.use(await watchDriver(this.generator, this.#mistake.reject));
     if (this.#stack) await this.generator.call('setEnvironment', this.#stack.environment);
-    const job = { bookingApiUrl: target, driver, venues, sessions: 0, seed, buyerPrefix, reportsOrders: true };
+    const job = { bookingApiUrl: target, apiUrls, driver, venues, sessions: 0, seed, buyerPrefix, reportsOrders: true };
     await this.#steps.wait('the driver to load', this.prepare(job), [], this.#steps.answerMs);
     await this.#stack?.start(this.#steps);
     const service = { context, settings, generator: this.generator, observer: this.observer };
@@ -198,8 +219,9 @@ export class ServiceTrial extends SaleTrial {
   /** A command may start its program elsewhere, for example in a container, which no signal reaches. */
   async #isAlive(name: string, signal: AbortSignal): Promise<boolean> {
     if (name === 'worker') return abortable(this.observer.untilOnlyMemberReads(signal), signal).catch(() => false);
-    if (name !== 'api') return false;
-    const response = fetch(this.#stack?.url ?? '', { method: 'HEAD', redirect: 'manual', signal });
+    const url = this.#stack?.apiUrls.get(name);
+    if (url === undefined) return false;
+    const response = fetch(url, { method: 'HEAD', redirect: 'manual', signal });
     return (await response.catch(() => null)) !== null;
   }
 }

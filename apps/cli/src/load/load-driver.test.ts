@@ -1,6 +1,6 @@
 // @module-tag long
 /** Load tests through a driver. It keeps the orders in its own memory, so most tests need no server. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderOfTest } from '@seatlog/local-stack/testing';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -37,6 +37,33 @@ it('L28 passes a correct service, whose rejected competitors are turned away, an
   const { code, result } = await load(DRIVER, TARGET);
   expect([code, result.buyers]).toEqual([0, { ticket: 36, turnedAway: 4, failed: 0, lost: 0, unfinished: 0 }]);
   expect(result).toMatchObject({ stages: [], workers: [], partitions: [], brokers: [] });
+});
+
+it('gives each shard seats of its own, and merges their buyers and their audits', async () => {
+  const seats = join(folderOfTest(), 'seats');
+  const recording = `import { appendFileSync } from 'node:fs';${DRIVER}`.replace(
+    'return key',
+    `appendFileSync(${JSON.stringify(seats)} + process.pid, seat + ' '); return key`,
+  );
+  const shared = `${TARGET}\nstart-at: ${Math.ceil(Date.now() / 1000)}`;
+  const shards = await Promise.all([
+    load(recording, `${shared}\nshard: 1/2`),
+    load(recording.replace('sold.add(seat);', ''), `${shared}\nshard: 2/2`),
+  ]);
+  expect(shards.map(({ code }) => code)).toEqual([0, 1]);
+  const [first = [], second = []] = globSync(`${seats}*`).map((file) => readFileSync(file, 'utf8').trim().split(' '));
+  expect([first.length > 20, second.length > 20, first.filter((seat) => second.includes(seat))]).toEqual([
+    true,
+    true,
+    [],
+  ]);
+
+  const folders = shards.map(({ result }) => result.folder).join(' ');
+  const { code, stdout } = await runSeatlog(`load merge ${folders} --json --results ${folderOfTest()}`);
+  expect([code, JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '')]).toMatchObject([
+    1,
+    { buyers: { ticket: 38, turnedAway: 2, failed: 0 }, orders: { accepted: 40, soldTwice: 2 }, stages: [] },
+  ]);
 });
 
 it('L28 retries a failed request with its key', async () => {
