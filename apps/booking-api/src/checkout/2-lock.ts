@@ -40,7 +40,8 @@ export class LockStep {
     }
     // Beside the log, so that it can be erased, and before the payment, so that no paid order is without it.
     const contact = contactOf(request.command);
-    if (contact !== null) await this.contacts.put(order.orderId, contact);
+    if (contact !== null)
+      await this.contacts.put(order.orderId, contact).catch((error: unknown) => this.failures.abort(order, error));
     return order;
   }
 

@@ -65,6 +65,7 @@ function checkoutOf(name: keyof typeof orders, redis = async () => true) {
   const record = (...words: unknown[]) => void effects.push(words.join(' ').trim());
   const lock = (call: string) => (_: unknown, detail?: unknown) => (record(call, detail), redis());
   const seatLock = Object.fromEntries(['release', 'withdraw', 'markUnknown', 'awaitBuyer'].map((n) => [n, lock(n)]));
+  const releaseLater = vi.fn();
   const challenges = new ChallengeStore({
     readChallenge: async () => JSON.stringify(state.challenge),
     now: async () => NOW,
@@ -79,9 +80,10 @@ function checkoutOf(name: keyof typeof orders, redis = async () => true) {
   };
   const limits = { checkCard: vi.fn(async (): Promise<unknown> => (record('limit'), null)) };
   const logger = createLogger({ service: 'test', level: 'silent' });
-  const handler = new CheckoutFailures(seatLock as never, provider as never, challenges, logger);
+  const handler = new CheckoutFailures({ ...seatLock, releaseLater } as never, provider as never, challenges, logger);
   return {
     effects,
+    releaseLater,
     request,
     provider,
     limits,
@@ -158,6 +160,16 @@ describe('an order that has stopped', () => {
       expect(await outcomeOf('new', failure, redis)).toBe('RESERVATION_UNKNOWN: release');
     expect(await outcomeOf('waiting', 'refused', redis)).toBe('RESERVATION_UNKNOWN: release');
     expect(await outcomeOf('new', 'unknown', redis)).toBe('RESERVATION_UNKNOWN: markUnknown');
+  });
+
+  it.each([
+    ['declined', [[{ token: 'a' }, 'funds']]],
+    ['rate-limited', [[{ token: 'a' }, undefined]]],
+    ['not-written', []],
+  ] as const)('T8: repeats a release that Redis has missed, unless money is reserved: %s', async (failure, calls) => {
+    const { handle, releaseLater } = checkoutOf('new', () => Promise.reject(new Error('down')));
+    await handle(new StepFailure(failures[failure] as never));
+    expect(releaseLater.mock.calls).toEqual(calls);
   });
 
   it('changes nothing after an unexpected error', async () => {

@@ -43,6 +43,12 @@ export class CheckoutFailures {
     return this.#end(order, endingOf(order, failure), reference);
   }
 
+  /** Redis has failed between the lock and the payment. The seats of a new attempt return to their basket afterwards. */
+  abort({ type, attempt }: LockedOrder, error: unknown): never {
+    if (type === 'acquired') this.seatLock.releaseLater(attempt);
+    throw error;
+  }
+
   /** Stores the request first, so that any API can place the order again when the payment is decided. */
   async #awaitPayment(order: LockedOrder, action: ActionRequired | null): Promise<BookingProblem> {
     const challenge = await this.challenges.open(order, action, isUnpublished(order));
@@ -75,12 +81,15 @@ export class CheckoutFailures {
   }
 
   /** Returns false if another request has resumed the attempt, or if Redis is unavailable and a retry will resume it. */
-  async #release({ attempt, orderId, challenge }: LockedOrder, { outcome, declineReason }: Release): Promise<boolean> {
+  async #release({ attempt, orderId, challenge }: LockedOrder, ending: Release): Promise<boolean> {
+    const { outcome, declineReason } = ending;
     if (declineReason !== undefined) this.logger.info({ orderId, reason: declineReason }, 'payment declined');
     try {
       if (!(await this.seatLock.release(attempt, declineReason))) return false;
     } catch (error) {
-      this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot release seats, their locks will expire');
+      this.logger.warn({ cause: errorMessage(error), orderId }, 'cannot release seats');
+      // The buyer may pay with another card, and needs the seats in the basket. Reserved money waits for a retry instead.
+      if (ending.type === 'release') this.seatLock.releaseLater(attempt, declineReason);
       return false;
     }
     if (isOpen(challenge) && outcome !== undefined) {

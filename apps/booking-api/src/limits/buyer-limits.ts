@@ -23,7 +23,10 @@ export class BuyerLimits extends SeatLimits {
     const { email, address } = request.command;
     // The mails of the order count against this address. Those of a test event never leave the system.
     if ('attempt' in result && email && !request.entry.event.test && this.limits.knowsAddresses) {
-      await this.seatLock.mails.saveAddress(result.attempt.orderId, address);
+      await this.seatLock.mails.saveAddress(result.attempt.orderId, address).catch((error: unknown) => {
+        if (result.type === 'acquired') this.seatLock.releaseLater(result.attempt);
+        throw error;
+      });
     }
     return result;
   }

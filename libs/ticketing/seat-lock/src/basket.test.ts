@@ -168,12 +168,11 @@ describe('baskets', () => {
   });
 
   it('T8, F64: a retry resolves a payment whose request crashed, also after the basket has expired', async () => {
-    const shortLock = await fixture.connect({ lockTtlMs: 50, leaseMs: 1 });
+    const shortLock = await fixture.connect({ leaseMs: 0 });
     const { token } = await putBasket(shortLock, 'ann', [SEAT]);
     const request = { ...requestOf('ann', [SEAT]), basketToken: token };
     const crashed = await acquired(shortLock, request);
-    await until(async () => (await owners())[0] === 'FREE');
-    await fixture.redis.del(basketKey(EVENT, 'ann'));
+    await fixture.redis.del(seatKey(EVENT, SEAT), basketKey(EVENT, 'ann'));
     expect(await acquired(lock, request)).toMatchObject({ orderId: crashed.orderId, token: crashed.token });
   });
 

@@ -55,6 +55,11 @@ const WITHOUT_PRELUDE: readonly ScriptName[] = [
   'read-time',
 ];
 
+/** These scripts change the seats of a buyer who waits for the result. `ScriptDeadlines` runs them. */
+const WITH_DEADLINE = ['acquire', 'put-basket', 'extend-basket'] as const satisfies readonly ScriptName[];
+
+export type DeadlineScriptName = (typeof WITH_DEADLINE)[number];
+
 const prelude = readLua('prelude');
 const scripts = Object.fromEntries(scriptNames.map((name) => [name, readScript(name)])) as Readonly<
   Record<ScriptName, Script>
@@ -86,8 +91,20 @@ async function executeScript(
 }
 
 function readScript(name: ScriptName): Script {
-  const text = WITHOUT_PRELUDE.includes(name) ? readLua(name) : withPrelude(readLua(name));
+  const source = WITH_DEADLINE.some((each) => each === name) ? withDeadline(readLua(name)) : readLua(name);
+  const text = WITHOUT_PRELUDE.includes(name) ? source : withPrelude(source);
   return { text, digest: createHash('sha1').update(text).digest('hex') };
+}
+
+/** The last argument is the deadline. The script returns the time and its result, or only the time if it is late. */
+function withDeadline(transition: string): string {
+  return `if now > tonumber(table.remove(ARGV)) then
+  return { now }
+end
+local function in_time()
+${transition}
+end
+return { now, in_time() }`;
 }
 
 function withPrelude(transition: string): string {

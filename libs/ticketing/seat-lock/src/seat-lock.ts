@@ -26,7 +26,8 @@
  *
  * On a Redis Cluster, the scripts run once per section; see cluster/.
  *
- * If Redis is unavailable, every call rejects with a `SeatLockError` within the command timeout.
+ * If Redis is unavailable, every call rejects with a `SeatLockError` within the command timeout. A script that
+ * locks seats or changes a basket has a deadline, so it does nothing if Redis executes it after the outage.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ReservedSeat, SeatUpdate } from '@seatlog/booking';
@@ -42,8 +43,15 @@ import { NewVisitors } from './new-visitors.ts';
 import { WorkerReports } from './worker-reports.ts';
 import { PendingContacts } from './pending-contacts.ts';
 import { findNotLoaded, findUnknownSales, type MaxHolds, reconcile, type StoredSales } from './reconcile.ts';
-import { connectRedis, primariesOf, type RedisClient, type RedisConnectionOptions } from './redis-connection.ts';
+import {
+  COMMAND_TIMEOUT_MS,
+  connectRedis,
+  primariesOf,
+  type RedisClient,
+  type RedisConnectionOptions,
+} from './redis-connection.ts';
 import { loadScripts } from './redis-scripts.ts';
+import { ScriptDeadlines } from './script-deadlines.ts';
 import { rethrow, SeatLockError, seatLockError } from './seat-lock-error.ts';
 import { parseSeatValue, readSeatValues, type SeatState } from './seat-value.ts';
 import { ServerWatch } from './server-watch.ts';
@@ -64,7 +72,7 @@ import type {
 import { updateSeats } from './update-seats.ts';
 
 export interface SeatLockOptions extends RedisConnectionOptions {
-  /** How long a seat stays locked for its buyer. Must exceed the maximum lag of the worker. */
+  /** How long a seat stays locked for its order, unless its basket lasts longer. Must exceed the maximum lag of the worker. */
   readonly lockTtlMs: number;
   /** How long a request owns its attempt before another request may resume it. Default 15 s. */
   readonly leaseMs?: number | undefined;
@@ -95,8 +103,9 @@ export class SeatLock {
   /** Undefined in a process that holds no seats, and so does not know the durations. */
   readonly #maxHolds: MaxHolds | undefined;
 
-  private constructor(redis: RedisClient, options: SeatLockOptions) {
+  private constructor(redis: RedisClient, options: SeatLockOptions, deadlines: ScriptDeadlines) {
     const settings = {
+      deadlines,
       lockTtlMs: options.lockTtlMs,
       leaseMs: options.leaseMs ?? DEFAULT_LEASE_MS,
       basketHoldMs: options.basketHoldMs ?? DEFAULT_BASKET_HOLD_MS,
@@ -110,7 +119,7 @@ export class SeatLock {
     this.workerReports = new WorkerReports(redis);
     this.#redis = redis;
     this.#mirror = new HallMirror(redis);
-    const orderMs = Math.max(options.lockTtlMs, MAX_PAYMENT_HOLD_MS);
+    const orderMs = Math.max(options.lockTtlMs, settings.basketHoldMs, MAX_PAYMENT_HOLD_MS);
     this.#maxHolds = options.basketHoldMs === undefined ? undefined : { basketMs: options.basketHoldMs, orderMs };
     this.#orders = redis.isCluster ? new SectionOrders(redis, settings) : new SlotLocks(redis, settings);
     this.#baskets = redis.isCluster ? new SectionBaskets(redis, settings) : new SlotLocks(redis, settings);
@@ -132,13 +141,15 @@ export class SeatLock {
 
   static async #connectOnce(options: SeatLockOptions): Promise<SeatLock> {
     const redis = await connectRedis(options);
+    const deadlines = new ScriptDeadlines(redis, options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS);
     try {
       await loadScripts(redis);
+      await deadlines.synchronize();
     } catch (error) {
       redis.disconnect();
       throw seatLockError(error);
     }
-    return new SeatLock(redis, options);
+    return new SeatLock(redis, options, deadlines);
   }
 
   acquire(request: AcquireRequest): Promise<AcquireResult> {
@@ -203,6 +214,11 @@ export class SeatLock {
    */
   release(attempt: Attempt, declineReason?: string): Promise<boolean> {
     return this.#orders.release(attempt, declineReason);
+  }
+
+  /** Like `release`, for a caller that has found Redis unavailable. It is repeated in the background until Redis responds. */
+  releaseLater(attempt: Attempt, declineReason?: string): void {
+    this.#orders.releaseLater(attempt, declineReason);
   }
 
   /** Holds the free seats of the request, and releases all other seats of the basket. */

@@ -7,8 +7,10 @@ import { seatLabelOf } from '@seatlog/booking';
 import { parseAcquireReply, toOverLimit } from './acquire-reply.ts';
 import { parseBasketPart, parseBasketReply, parseExtensionReply } from './basket-reply.ts';
 import { basketKey, changesKey, epochsKey, holderKey, requestKey, seatKey } from './keys.ts';
+import { PendingReleases, type Release } from './pending-releases.ts';
 import type { RedisClient } from './redis-connection.ts';
 import { runScript } from './redis-scripts.ts';
+import type { ScriptDeadlines } from './script-deadlines.ts';
 import type {
   AcquireRequest,
   AcquireResult,
@@ -28,11 +30,12 @@ export const REQUEST_TTL_MS = 24 * 60 * 60 * 1000;
 /** The time for another attempt, if a payment fails near or after the deadline of its basket. */
 const RETRY_HOLD_MS = 120_000;
 
-/** `SeatLockOptions` with their defaults. */
+/** `SeatLockOptions` with their defaults, and the deadlines that follow from the command timeout. */
 export interface LockSettings {
   readonly lockTtlMs: number;
   readonly leaseMs: number;
   readonly basketHoldMs: number;
+  readonly deadlines: ScriptDeadlines;
 }
 
 /** Connects the seats of one hash tag with the rest of their order. See lua/acquire.lua. */
@@ -56,10 +59,12 @@ interface BasketScope {
 export class SlotLocks {
   readonly #redis: RedisClient;
   readonly #settings: LockSettings;
+  readonly #pendingReleases: PendingReleases;
 
   constructor(redis: RedisClient, settings: LockSettings) {
     this.#redis = redis;
     this.#settings = settings;
+    this.#pendingReleases = new PendingReleases(redis, settings.deadlines.allowanceMs);
   }
 
   async acquire(request: AcquireRequest, scope: OrderScope = this.#wholeOrder(request)): Promise<AcquireResult> {
@@ -68,31 +73,35 @@ export class SlotLocks {
     const key = requestKey(tag, sessionId, request.idempotencyKey);
     const basket = basketKey(tag, sessionId);
     const seatKeys = seatIds.map((seatId) => seatKey(tag, seatId));
-    const reply = await runScript(
-      this.#redis,
-      'acquire',
-      [changesKey(tag), epochsKey(tag), key, ...seatKeys, ...holders.map((holder) => holderKey(tag, holder))],
-      [
-        request.fingerprint,
-        request.orderId,
-        sessionId,
-        scope.token,
-        claim,
-        this.#settings.lockTtlMs,
-        this.#settings.leaseMs,
-        REQUEST_TTL_MS,
-        request.basketToken ?? '',
-        limitsOf(holders),
-        scope.seatSet,
-        scope.role,
-        request.mayStart === false ? 0 : 1,
-        pricesOf(request),
-        ...seatIds.map(seatLabelOf),
-      ],
-    ).catch((error: unknown) => {
-      this.#undoAcquire([changesKey(tag), key, basket, ...seatKeys], claim);
-      throw error;
-    });
+    const isSent = this.#redis.status === 'ready';
+    const reply = await this.#settings.deadlines
+      .run(
+        'acquire',
+        [changesKey(tag), epochsKey(tag), key, ...seatKeys, ...holders.map((holder) => holderKey(tag, holder))],
+        [
+          request.fingerprint,
+          request.orderId,
+          sessionId,
+          scope.token,
+          claim,
+          this.#settings.lockTtlMs,
+          this.#settings.leaseMs,
+          REQUEST_TTL_MS,
+          request.basketToken ?? '',
+          limitsOf(holders),
+          scope.seatSet,
+          scope.role,
+          request.mayStart === false ? 0 : 1,
+          pricesOf(request),
+          ...seatIds.map(seatLabelOf),
+        ],
+      )
+      .catch((error: unknown) => {
+        // Redis may have executed the script without responding. Nobody is going to pay for these seats.
+        const keys = [changesKey(tag), key, basket, ...seatKeys];
+        if (isSent) void this.#pendingReleases.add({ keys, values: [claim, this.#retryHoldMs, 'unless-resumed'] });
+        throw error;
+      });
     return parseAcquireReply(reply, { tag, seatIds, claim, requestKey: key, basketKey: basket, holders });
   }
 
@@ -128,16 +137,18 @@ export class SlotLocks {
   }
 
   async release(attempt: Attempt, declineReason?: string): Promise<boolean> {
-    const keys = [changesKey(attempt.tag), attempt.requestKey, attempt.basketKey, ...seatKeysOf(attempt)];
-    const decline = declineReason === undefined ? [] : ['declined', declineReason, REQUEST_TTL_MS];
-    return (await runScript(this.#redis, 'release', keys, [attempt.claim, this.#retryHoldMs, ...decline])) === 1;
+    const { keys, values } = this.#releaseOf(attempt, declineReason);
+    return (await runScript(this.#redis, 'release', keys, values)) === 1;
+  }
+
+  releaseLater(attempt: Attempt, declineReason?: string): void {
+    void this.#pendingReleases.add(this.#releaseOf(attempt, declineReason));
   }
 
   async putBasket(request: BasketRequest, scope?: BasketScope): Promise<BasketResult> {
     const { sessionId, seatIds, holders = [] } = request;
     const tag = scope?.tag ?? request.eventId;
-    const reply = await runScript(
-      this.#redis,
+    const reply = await this.#settings.deadlines.run(
       'put-basket',
       [
         changesKey(tag),
@@ -167,7 +178,7 @@ export class SlotLocks {
     const keys = [changesKey(tag), basketKey(tag, sessionId)];
     const values = [sessionId, token, this.#settings.basketHoldMs];
     if (hold !== undefined) values.push(hold.heldUntil, hold.extensionsLeft);
-    return parseExtensionReply(await runScript(this.#redis, 'extend-basket', keys, values));
+    return parseExtensionReply(await this.#settings.deadlines.run('extend-basket', keys, values));
   }
 
   async readBasket(tag: string, sessionId: string): Promise<BasketPart> {
@@ -188,14 +199,10 @@ export class SlotLocks {
     };
   }
 
-  /**
-   * A stalled Redis still executes a command that has timed out. This command follows it on the same connection, and
-   * releases the seats that nobody is going to pay for. If it is lost, the locks expire after their TTL.
-   */
-  #undoAcquire(keys: readonly string[], claim: string): void {
-    runScript(this.#redis, 'release', keys, [claim, this.#retryHoldMs, 'unless-resumed']).catch(() => {
-      // The caller of `acquire` reports that Redis is unavailable.
-    });
+  #releaseOf(attempt: Attempt, declineReason: string | undefined): Release {
+    const keys = [changesKey(attempt.tag), attempt.requestKey, attempt.basketKey, ...seatKeysOf(attempt)];
+    const decline = declineReason === undefined ? [] : ['declined', declineReason, REQUEST_TTL_MS];
+    return { keys, values: [attempt.claim, this.#retryHoldMs, ...decline] };
   }
 }
 

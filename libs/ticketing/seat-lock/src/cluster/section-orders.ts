@@ -42,6 +42,7 @@ export class SectionOrders {
       result = (await this.#acquireParts(request, parts)) ?? (await this.#combine(request, parts));
     } catch (error) {
       await Promise.allSettled(undo());
+      for (const { type, attempt } of parts) if (type === 'acquired') this.#slots.releaseLater(attempt);
       throw error;
     }
     if (!('attempt' in result)) await Promise.all(undo());
@@ -75,6 +76,10 @@ export class SectionOrders {
     if (!(await forEachPart(attempt, (part) => this.#slots.release(part, declineReason)))) return false;
     await this.#redis.hdel(attempt.requestKey, attempt.token).catch(rethrow);
     return true;
+  }
+
+  releaseLater({ parts = [] }: Attempt, declineReason?: string): void {
+    for (const part of parts) this.#slots.releaseLater(part, declineReason);
   }
 
   /** Appends each granted part to `parts`. Returns null if all were granted. */

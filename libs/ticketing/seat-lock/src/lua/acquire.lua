@@ -27,7 +27,8 @@ local seat_keys = { unpack(KEYS, 4, first_holder_key - 1) }
 local locked_until, lease_until = now + lock_ms, now + lease_ms
 
 -- These have one entry for each label. A seat of the buyer's basket counts as free, because this order may take it. A seat
--- that the buyer already has keeps its price.
+-- that the buyer already has keeps its price, and its deadline if that is later: an outage during the payment must not
+-- shorten the hold.
 local seats, prices, last_epochs = {}, fields(current_prices), redis.call('HMGET', epochs_key, unpack(labels))
 local is_from_basket = false
 for i, value in ipairs(redis.call('MGET', unpack(seat_keys))) do
@@ -36,6 +37,9 @@ for i, value in ipairs(redis.call('MGET', unpack(seat_keys))) do
   local is_held = seat.kind == HELD and seat.session == session
   if prices[i] and (is_in_basket or is_held) then
     prices[i] = seat.price or prices[i]
+  end
+  if is_in_basket or is_held then
+    locked_until = math.max(locked_until, seat.locked_until)
   end
   seats[i] = is_in_basket and {} or seat
   is_from_basket = is_from_basket or is_in_basket
@@ -63,6 +67,9 @@ local function grant(outcome, attempt, ...)
   redis.call('PEXPIRE', request_key, request_ttl)
   return { outcome, attempt.order, attempt.token, whole(locked_until), price_list, unpack(attempt.epochs) }
 end
+
+-- Lets release.lua return the seats to their basket.
+local basket_field = basket_token ~= '' and { 'basket', basket_token } or {}
 
 -- The first request of an order.
 local function start_attempt()
@@ -94,7 +101,7 @@ local function start_attempt()
     give_new_epoch(i, attempt)
     hold(i, attempt)
   end
-  return grant('acquired', attempt, unpack(basket_token ~= '' and { 'basket', basket_token } or {}))
+  return grant('acquired', attempt, unpack(basket_field))
 end
 
 -- Resumes an attempt whose outcome is unknown or whose request crashed, with the same order and token. Expired locks are
@@ -113,7 +120,7 @@ local function resume(outcome, attempt)
       hold(i, attempt)
     end
   end
-  local joined = outcome == 'joined' and { 'joined', '1' } or {}
+  local joined = outcome == 'joined' and { 'joined', '1', unpack(basket_field) } or {}
   return grant(outcome, attempt, 'previousUntil', whole(previous_until), unpack(joined))
 end
 

@@ -30,7 +30,7 @@ export function describeTopologies(
   }
 }
 
-type ConnectOptions = Partial<Pick<SeatLockOptions, 'lockTtlMs' | 'leaseMs' | 'basketHoldMs'>>;
+type ConnectOptions = Partial<Pick<SeatLockOptions, 'lockTtlMs' | 'leaseMs' | 'basketHoldMs' | 'commandTimeoutMs'>>;
 
 export interface SeatLockFixture extends AsyncDisposable {
   readonly lock: SeatLock;
