@@ -1,6 +1,9 @@
 import { acceptedReservationSchema, basketSchema, extensionSchema, type Basket } from '@seatlog/contracts';
 import { fixtureOfSuite } from '@seatlog/local-stack/testing';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { PendingContacts, SeatLockError } from '@seatlog/seat-lock';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { OVERLOADED } from '../overload/gate.ts';
+import { Gates } from '../overload/gates.ts';
 import {
   apiFixture,
   EVENT,
@@ -52,6 +55,30 @@ describe('baskets', () => {
     });
     expect((await basketOf('bob', [], basket.token)).total.amount).toBe(0);
     expect((await basketOf('ann', [1, 3])).refused).toEqual([]);
+  });
+
+  it('T8: can be extended while orders are refused in an overload', async () => {
+    const { token } = await basketOf('ann', [1]);
+    using _closure = vi.spyOn(fixture.app.get(Gates).reservations, 'closure').mockReturnValue(OVERLOADED);
+    expect((await reserve(fixture.app, { userId: 'eve', seats: [seat(2)] })).body).toMatchObject({
+      code: 'OVERLOADED',
+    });
+    expect(await extend('ann', token)).toMatchObject({ status: 200, body: { extensionsLeft: 9 } });
+  });
+
+  it('T8: gets its seats back if Redis fails between the lock and the payment', async () => {
+    const { token } = await basketOf('ann', [1]);
+    const outage = new SeatLockError('REDIS_UNAVAILABLE', 'down', '');
+    using _put = vi.spyOn(fixture.app.get(PendingContacts), 'put').mockRejectedValue(outage);
+    const payment = { method: 'card', cardToken: 'tok_ok' };
+    const response = await fixture.app.inject({
+      method: 'POST',
+      url: `/events/${EVENT}/reservations`,
+      headers: { ...sessionHeader('ann'), 'idempotency-key': 'key' },
+      payload: { userId: 'ann', email: 'ann@example.org', seats: [seat(1)], basketToken: token, payment },
+    });
+    expect(response.json()).toMatchObject({ code: 'SEAT_LOCK_UNAVAILABLE' });
+    expect(await basketOf('ann', [1], token)).toMatchObject({ seats: [{ seatId: seat(1) }], refused: [] });
   });
 
   it('T8: can be extended by its buyer until no extension is left', async () => {

@@ -15,6 +15,7 @@ import {
 import type { z } from 'zod';
 import { ApiProblems } from '../http/api-problems.ts';
 import { ClientAddress } from '../http/client-address.ts';
+import { InLane } from '../http/lanes.ts';
 import { ApiBuyerSession, BuyerSession } from '../session/buyer-session.ts';
 import { BasketService } from './basket.service.ts';
 
@@ -90,7 +91,9 @@ export class BasketsController {
     return this.baskets.put({ sessionId, address, eventId, ...body });
   }
 
+  // A buyer whose order is refused in an overload must be able to keep the seats until the retry.
   @Post('extension')
+  @InLane('express')
   @HttpCode(200)
   @ApiOperation({
     summary: 'Extend the hold of a basket',
