@@ -18,10 +18,12 @@ interface TicketCardProps {
   /** Only set in the browser that bought the ticket. */
   readonly stored: StoredTicket | undefined;
   readonly isSimulated: boolean;
+  /** Replaces the browser's format of the start. */
+  readonly when: string | undefined;
 }
 
 /** Looks like a printed ticket, with a stub that shows where the seats are. */
-export function TicketCard({ event, layout, status, stored, isSimulated }: TicketCardProps) {
+export function TicketCard({ event, layout, status, stored, isSimulated, when }: TicketCardProps) {
   const { name, startsAt, timeZone, venue, organiser, currency } = event;
   const amount = formatMoney({ amount: status.seats.reduce((sum, { price }) => sum + price.amount, 0), currency });
   const isEnded = hasEnded(status);
@@ -36,7 +38,7 @@ export function TicketCard({ event, layout, status, stored, isSimulated }: Ticke
           {isSimulated && <p class={styles['simulated']}>{texts.simulated}</p>}
           {organiser !== undefined && <Logo organiser={organiser} />}
           <h2 data-length={lengthOf(name)}>{name}</h2>
-          <p>{formatStart(startsAt, timeZone)}</p>
+          <p>{when ?? formatStart(startsAt, timeZone)}</p>
           {venue && <p>{[venue.name, venue.address ?? []].flat().join(', ')}</p>}
         </header>
         {layout !== null && <TicketPlaces layout={layout} seats={seats} />}

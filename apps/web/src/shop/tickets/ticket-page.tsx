@@ -113,6 +113,7 @@ function TicketView({ token, order, status: current, event, plan }: TicketViewPr
           status={current}
           stored={stored}
           isSimulated={codes?.simulated === true}
+          when={movedStartOf(codes)}
         />
       )}
       <CrowdNote status={current} />
@@ -212,6 +213,11 @@ function isEventCancelled({ reason }: ReservationStatus, event: TicketEvent['eve
 /** An issued order has no payment to follow, and its holder cannot cancel it. */
 function hasJourney({ status, issuedAs }: ReservationStatus): boolean {
   return status !== 'PENDING' && issuedAs === undefined;
+}
+
+/** The note about a move has dates in the server's format, so the card beside it has the same. */
+function movedStartOf(order: OrderTickets | null): string | undefined {
+  return order?.movedFrom?.when === undefined ? undefined : order.when;
 }
 
 /** A buyer without an address gets no mail about a move. */
