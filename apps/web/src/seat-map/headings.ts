@@ -38,6 +38,8 @@ type Place = Position & { readonly turn: number };
 
 /** Sizes of the font in pixels, as in seat-map.module.css. */
 const FONT = { fixed: 16, free: 13 };
+/** In pixels, for `FONT.free`. */
+const CAPITAL_HEIGHT = 9;
 /** In pixels. Narrower sections show only their letter and price. */
 const MIN_WIDTH_OF_TITLE = 190;
 const SEAT_RADIUS = 9;
@@ -90,7 +92,8 @@ export function placeHeadings(
         scale * SEAT_PITCH < MAX_COVERED_PITCH
       ) {
         const onSeats = headingOnSeats(layout, section, scale);
-        if (onSeats !== undefined && isClear(onSeats.bounds)) heading = onSeats;
+        heading = headingsInAisles(layout, section, scale).find(fits);
+        if (onSeats !== undefined && isClear(onSeats.bounds)) heading ??= onSeats;
       }
       if (heading !== undefined) taken.push(heading.bounds);
       const { bounds, label: name } = section;
@@ -167,6 +170,17 @@ function widthOf({ name, title, price }: Wording, size: number): number {
   return textWidth([name, title, price].filter((part) => part !== '').join(' '), size) + 4;
 }
 
+/** Returns the name without a margin, directly in front of the section and behind it, for an aisle that is as narrow as the text. */
+function headingsInAisles(layout: HallLayout, section: LayoutSection, scale: number): readonly Heading[] {
+  const wording = { name: section.letter || section.label, title: '', price: '' };
+  const width = widthOf(wording, FONT.free);
+  const [halfWidth, halfHeight] = [width / 2 / scale, CAPITAL_HEIGHT / 2 / scale];
+  const gap = SEAT_RADIUS + halfHeight + 1;
+  return placesAtEnds(layout, section, halfWidth + SEAT_RADIUS, gap).map((place) => {
+    return { ...wording, ...place, section, width, bounds: around(place, halfWidth, halfHeight), isHidden: false };
+  });
+}
+
 /** Returns the name in the middle of the section's own seats, unless it would reach beyond them. */
 function headingOnSeats(layout: HallLayout, section: LayoutSection, scale: number): Heading | undefined {
   const wording = { name: section.letter || section.label, title: '', price: '' };
@@ -193,9 +207,7 @@ function placesAround(layout: HallLayout, section: LayoutSection, halfWidth: num
   const { bounds } = section;
   const centre = centreOf(bounds);
   const gap = SEAT_RADIUS + 1.6 * halfHeight;
-  const { top, bottom } = middleOf(layout, section, halfWidth + gap);
-  const ends = [top - gap, bottom + gap].map((y) => ({ x: centre.x, y, turn: 0 }));
-  if (layout.stage.y > centre.y) ends.reverse();
+  const ends = placesAtEnds(layout, section, halfWidth + gap, gap);
   const isTall = bounds.bottom - bounds.top > 2 * (bounds.right - bounds.left + SEAT_PITCH);
   const reach = isTall ? gap : gap - halfHeight + halfWidth;
   const sides = [
@@ -204,6 +216,14 @@ function placesAround(layout: HallLayout, section: LayoutSection, halfWidth: num
   ];
   if (centre.x > layout.stage.x) sides.reverse();
   return isTall ? [...sides, ...ends] : [...ends, ...sides];
+}
+
+/** In front of the section, and behind it. `gap` is the distance from the seats within `halfWidth` of its middle. */
+function placesAtEnds(layout: HallLayout, section: LayoutSection, halfWidth: number, gap: number): Place[] {
+  const centre = centreOf(section.bounds);
+  const { top, bottom } = middleOf(layout, section, halfWidth);
+  const ends = [top - gap, bottom + gap].map((y) => ({ x: centre.x, y, turn: 0 }));
+  return layout.stage.y > centre.y ? ends.toReversed() : ends;
 }
 
 function isInside(inner: Bounds, outer: Bounds): boolean {
