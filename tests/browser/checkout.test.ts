@@ -1,5 +1,6 @@
 // @module-tag long
-import { BookingError, galaPlan } from '@seatlog/web/testing';
+import { BookingError, galaPlan, type ShopServer } from '@seatlog/web/testing';
+import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { basketSeats, chooseSeats, confirmation, heldFor, pay, seatCell, secondsLeft } from './shop-page.ts';
@@ -303,10 +304,11 @@ describe('the checkout', { tags: 'chromium' }, () => {
     const shop = await startShop();
     const page = await openPage(shop.url);
     await chooseSeats(page, 'A-4-18');
+    const repeated = Promise.withResolvers<void>();
     const [duplicated, paid] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     await page.context().route('**/events/*/reservations', async (route) => {
       const tab = route.request().frame().page() === page ? 'original' : 'duplicate';
-      if (tab === 'duplicate') duplicated.resolve();
+      (tab === 'duplicate' ? duplicated : repeated).resolve();
       await duplicated.promise;
       if (tab !== refused) return route.continue();
       await paid.promise;
@@ -315,8 +317,10 @@ describe('the checkout', { tags: 'chromium' }, () => {
     const busy = { status: 503, headers: { 'retry-after': '2' }, json: new BookingError(503, 'OVERLOADED').problem };
     await page.route('**/events/*/reservations', (route) => route.fulfill(busy), { times: 1 });
     await pay(page);
-    await page.getByText("It's very busy right now.").waitFor();
+    // The copy has the attempt of a request that is in flight.
+    await repeated.promise;
     const [copy] = await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]);
+    await copy.getByRole('button', { name: 'Continue the payment' }).click();
 
     const [loser, winner] = refused === 'original' ? [page, copy] : [copy, page];
     await confirmation(winner).waitFor();
@@ -373,6 +377,53 @@ describe('the checkout', { tags: 'chromium' }, () => {
     await page.goto(`${shop.url}/hall/spring-gala`);
     await page.getByRole('button', { name: 'Find seats' }).waitFor();
     expect(await doubt.count()).toBe(0);
+  });
+
+  /** Pays with a card whose bank wants a check. Returns the address to which the bank sends the buyer back. */
+  async function goToBank(shop: ShopServer, page: Page): Promise<string> {
+    const challenge = { orderId: 'o', challengeUrl: `${shop.url}/shop.json`, expiresAt: '2100-01-01T00:00:00Z' };
+    const action = new BookingError(402, 'PAYMENT_ACTION_REQUIRED', challenge);
+    await page.route('**/challenges/o', (route) => route.fulfill({ status: 402, json: action.problem }));
+    shop.addFault({ ...reservations, effect: action });
+    await pay(page);
+    await page.waitForURL(challenge.challengeUrl);
+    return `${shop.url}/hall/spring-gala/payment/o?payment_intent=pi`;
+  }
+
+  it.each(['authentication_failed', 'authentication_abandoned'])(
+    'P7: says that the event has moved while its buyer was at the bank, after %s',
+    async (reason) => {
+      const shop = await startShop();
+      const page = await openPage(shop.url);
+      await chooseSeats(page, 'A-4-18');
+      const returnUrl = await goToBank(shop, page);
+      const headers = { 'access-control-allow-origin': shop.url };
+      const moved = { ...shop.hall.plan, startsAt: '2999-01-08T20:00:00Z' };
+      await page.route('**/halls/spring-gala', (route) => route.fulfill({ json: moved, headers }));
+      const json = new BookingError(402, 'PAYMENT_DECLINED', { orderId: 'o', reason }).problem;
+      await page.route('**/challenges/o', (route) => route.fulfill({ status: 402, json }));
+      await page.goto(returnUrl);
+      if (reason === 'authentication_failed') await page.getByRole('link', { name: 'Back to your seats' }).click();
+      await page.getByText(/This event has a new date: .*8 January 2999/).waitFor();
+    },
+  );
+
+  it('P7: leads back from a ticket that was paid with 3-D Secure to the event', async () => {
+    const shop = await startShop();
+    const page = await openPage(shop.url);
+    await chooseSeats(page, 'A-4-18');
+    const sent = page.waitForRequest(/reservations$/);
+    const returnUrl = await goToBank(shop, page);
+    const accepted = await page.request.fetch(await sent);
+    const json = await accepted.json();
+    await page.route('**/challenges/o', (route) => route.fulfill({ status: 202, json }));
+    // A bank redirects, so its page leaves no entry of its own in the history.
+    await page.evaluate((url) => location.replace(url), returnUrl);
+    await confirmation(page).waitFor();
+    await page.goBack();
+    await page.getByRole('button', { name: 'Find seats' }).waitFor();
+    await page.goto(returnUrl);
+    await confirmation(page).waitFor();
   });
 
   it('P7: goes to the bank and back, and pays through the Payment Element', async () => {

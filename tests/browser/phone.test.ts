@@ -204,12 +204,24 @@ describe('a phone', { tags: 'chromium' }, () => {
     await page.getByText('3 seats · €75').waitFor();
   });
 
-  it('names the large sections of a theatre on a map that has no room between them', async () => {
+  it('names the large sections of a theatre in the narrow aisles between them', async () => {
     const { details, hall } = readEventFile(`${DEMO_EVENTS_FOLDER}/the-magic-flute.yaml`);
     const plan = createSeatingPlan({ ...details, sections: hall.sections, revision: 1 }, hall);
     const page = await openPage((await startShop({ plans: [plan] })).url, phone);
     await page.getByRole('button', { name: 'Map' }).tap();
-    for (const name of [/^Stalls.*available$/, /^Dress circle.*available$/])
+    for (const name of [/^Stalls.*available$/, /^Dress circle.*available$/]) {
       expect(await page.getByRole('button', { name }).getAttribute('data-kind')).toBe('free');
+      expect(await page.getByRole('button', { name }).getAttribute('data-covers')).toBeNull();
+    }
+  });
+
+  it('W15: shows the email field, the card and the pay button together, also with six seats', async () => {
+    const page = await openPage((await startShop()).url, { ...phone, viewport: { width: 360, height: 640 } });
+    for (let count = 2; count < 6; count += 1) await page.getByRole('button', { name: 'One seat more' }).tap();
+    await page.getByRole('button', { name: 'Find seats' }).tap();
+    await page.getByText(/^6 seats · /).waitFor();
+    await page.getByRole('button', { name: 'Pay', exact: true }).tap();
+    const parts = [page.getByLabel('Email'), page.getByLabel('Card'), page.getByRole('button', { name: /^Pay €/ })];
+    await expect.poll(() => Promise.all(parts.map(isUncovered))).toEqual([true, true, true]);
   });
 });

@@ -30,6 +30,7 @@ beforeAll(async () => {
     hall('queued-1', 2),
     hall('queued-2', 2),
     hall('slow', 2),
+    hall('refused', 2),
     hall('club', 6),
     hall('faulty', 20),
     hall('paced', 20),
@@ -130,6 +131,24 @@ it('a fan who thinks for longer than the hold extends it', async () => {
   });
   expect(await fan.run()).toMatchObject({ type: 'bought' });
   expect(paths).toContain('200 /events/slow/basket/extension');
+});
+
+it('W28: a fan whose order waits for its retry extends the hold', async () => {
+  const [eventId, random, requests] = ['refused', new SeededRandom(1), [] as string[]];
+  const busy = { status: 503, body: { code: 'OVERLOADED' }, retryAfterMs: 200_000 };
+  using _refusal = vi.spyOn(BookingApi.prototype, 'reserve').mockResolvedValueOnce(busy);
+  const fan = new Fan({
+    ...{ api, eventId, random, userId: 'refused-fan', patienceMs: 100_000, pause: () => sleep(20, true) },
+    site: new Site({ url: stack.endpoints.bookingApiUrl }),
+    seatMap: new SeatMap(api, eventId, random),
+    wish: { count: 2, choice: 'best', thinkMs: 0, leaves: false, isDeclined: false },
+    onResponse: (step, { status }, { path }) => void requests.push(`${step} ${status} ${path}`),
+  });
+  expect(await fan.run()).toMatchObject({ type: 'bought' });
+  expect(requests.filter((request) => /extension|order/.test(request))).toEqual([
+    'basket 200 /events/refused/basket/extension',
+    'order 202 /events/refused/reservations',
+  ]);
 });
 
 describe('a rehearsal', () => {

@@ -86,7 +86,8 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   const { hall, basket, payment, openSection } = useMemo(() => {
     const hall = new Hall(plan, shop.mapUrl, onNewRevision);
     const onPlaceRequired = () => openWaitingPage(plan.eventId);
-    const basket = new Basket({ hall, holds: createHolds(plan.eventId, shop.baskets), onPlaceRequired });
+    const holds = createHolds(plan.eventId, shop.baskets);
+    const basket = new Basket({ hall, holds, onPlaceRequired });
     const onAccepted = (token: string) => {
       // The visitor has left, or the payment of a newer revision has taken over the attempt.
       if (payment.isClosed) return;
@@ -99,12 +100,13 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
       location.assign(challengeUrl);
     };
     const isTraced = shop.consoleUrl !== null;
-    const payment = new Payment({ layout: hall.layout, basket, userId, isTraced, onAccepted, onChallenge });
+    const payment = new Payment({ layout: hall.layout, basket, holds, userId, isTraced, onAccepted, onChallenge });
     const openSection = signal(view.peek() === 'list' ? 0 : null);
     const old = previous.current;
     if (old !== null) {
       hall.continueFrom(old.hall);
       basket.continueFrom(old.basket);
+      payment.continueFrom(old.payment);
       openSection.value = sameSection(old.openSection.peek(), old.hall.layout, hall.layout);
     }
     previous.current = { hall, basket, payment, openSection };
@@ -117,7 +119,7 @@ function HallView({ plan, shop, turnEndsAt, onNewRevision }: HallViewProps) {
   // Before the next paint, because a payment that is in flight during a change must not get its button back.
   useLayoutEffect(() => {
     hall.open();
-    payment.resume();
+    payment.open();
     basket.restore(isKnownBuyer());
     // A payment of another tab can end with a ticket. Only the count in the top bar depends on it, so a failure is not shown.
     const stopCounting = computed(() => basket.challenges.value.length > 0).subscribe((isPaying) => {

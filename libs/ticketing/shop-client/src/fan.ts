@@ -29,7 +29,7 @@ const NAVIGATION = { ...COMPRESSED, accept: 'text/html', 'sec-fetch-mode': 'navi
 const WAITING_HEADER = 'x-seatlog-page';
 /** The share of the time to think that a fan spends on the seat map. The rest is for the payment form. */
 const CHOOSING_SHARE = 0.25;
-/** A fan who is still thinking extends the hold after this share of it. */
+/** A fan who is still thinking or paying extends the hold after this share of it. */
 const EXTENDING_SHARE = 0.75;
 /** After this many choices of seats that others have just taken, a fan lets the shop choose. */
 const MAX_CHOICES = 2;
@@ -69,6 +69,16 @@ export interface FanOptions extends BrowserOptions, FanObserver, Omit<VisitOptio
   readonly startsAtFrontPage?: boolean;
 }
 
+interface Hold {
+  readonly token: string;
+  /** By `performance.now()`. */
+  readonly extendAt: number;
+}
+
+function toHold(token: string, { heldUntil, now, extensionsLeft }: Extension): Hold | null {
+  return extensionsLeft === 0 ? null : { token, extendAt: performance.now() + EXTENDING_SHARE * (heldUntil - now) };
+}
+
 export class Fan extends Visit {
   readonly #options: FanOptions;
   readonly #browser: Browser;
@@ -76,16 +86,18 @@ export class Fan extends Visit {
   /** Null once the fan has seen a screen. */
   #clickedAt: number | null = performance.now();
   #paidAt = 0;
+  /** Null unless the fan has a hold that it will extend. */
+  #hold: Hold | null = null;
   #hasFiles = false;
   #isOnSeatMap = false;
   /** The ETag of the seating plan in the browser's cache. */
   #planTag: string | undefined;
 
   constructor(options: FanOptions) {
-    const { pause, userId, patienceMs, journal = null } = options;
+    const { userId, patienceMs, journal = null } = options;
     const browser = new Browser(options, options.onResponse);
     const buyer = new Buyer(options.api.through(browser), journal, {
-      pause,
+      pause: (ms) => this.#pauseHolding(ms),
       patienceMs: RETRY_FACTOR * patienceMs,
       retriesProxyErrors: true,
       retryDelayMs: (response) => browser.retryDelayMs(response),
@@ -148,24 +160,37 @@ export class Fan extends Visit {
     return response;
   }
 
-  protected override async think(basket: Basket): Promise<boolean> {
-    const { eventId, wish, pause } = this.#options;
-    let remainingMs = (1 - CHOOSING_SHARE) * wish.thinkMs;
-    for (let hold: Extension = basket; hold.extensionsLeft > 0 && !wish.leaves;) {
-      const safeMs = EXTENDING_SHARE * (hold.heldUntil - hold.now);
+  protected override think(basket: Basket): Promise<boolean> {
+    const { wish } = this.#options;
+    this.#hold = wish.leaves ? null : toHold(basket.token, basket);
+    return this.#pauseHolding((1 - CHOOSING_SHARE) * wish.thinkMs);
+  }
+
+  protected override async pay(basket: Basket): Promise<VisitEnd | 'again'> {
+    this.#paidAt = performance.now();
+    const end = await this.#step('order', () => super.pay(basket));
+    this.#hold = null;
+    return end;
+  }
+
+  /** Pauses, and meanwhile extends the hold whenever it is about to end. The page does so for a buyer who types or pays. */
+  async #pauseHolding(ms: number): Promise<boolean> {
+    const { eventId, pause } = this.#options;
+    const { step } = this.#browser;
+    let remainingMs = ms;
+    while (this.#hold !== null) {
+      const { token, extendAt } = this.#hold;
+      const safeMs = Math.max(0, extendAt - performance.now());
       if (remainingMs <= safeMs) break;
       if (!(await pause(safeMs))) return false;
       remainingMs -= safeMs;
-      const { status, body } = await this.#step('basket', () => this.#api.extendHold('', eventId, basket.token));
+      const { status, body } = await this.#step('basket', () => this.#api.extendHold('', eventId, token));
+      this.#browser.step = step;
+      // A refused extension is tried again in the next pause, because the seats may be in an attempt at the moment.
       if (status !== 200) break;
-      hold = body as Extension;
+      this.#hold = toHold(token, body as Extension);
     }
     return pause(remainingMs);
-  }
-
-  protected override pay(basket: Basket): Promise<VisitEnd | 'again'> {
-    this.#paidAt = performance.now();
-    return this.#step('order', () => super.pay(basket));
   }
 
   /** A fan who is called off gives the seats and the turn back, because a whole crowd would otherwise block the hall. */

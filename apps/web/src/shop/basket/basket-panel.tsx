@@ -185,7 +185,7 @@ function useSheet(
   step: PaymentState['type'],
 ): Signal<boolean> {
   const isOpen = useSignal(false);
-  const isWaiting = step === 'waiting';
+  const isWaiting = step === 'waiting' || step === 'unfinished';
   // A closed sheet would hide each step of a payment, and offer to pay again. It opens in this render, because effects
   // move the focus into it.
   const shownStep = useRef('ready');
@@ -193,8 +193,8 @@ function useSheet(
   shownStep.current = step;
   // Otherwise the next seat would open the whole sheet, with its pay button, under the finger.
   useEffect(() => {
-    if (step !== 'waiting' && !hasSeats) isOpen.value = false;
-  }, [step, hasSeats, isOpen]);
+    if (!isWaiting && !hasSeats) isOpen.value = false;
+  }, [step, isWaiting, hasSeats, isOpen]);
   useEffect(() => {
     const uncover = ({ target }: FocusEvent): void => {
       const isBehind = (target as Element).closest('aside, dialog') === null;

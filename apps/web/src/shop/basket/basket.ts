@@ -17,7 +17,7 @@ import { HoldTimer } from './hold-timer.ts';
 import type { HeldSeats, SeatHolds } from './holds.ts';
 import { describeRefusal } from './refusal-texts.ts';
 import { watchTabs } from './tabs.ts';
-import { forgetBasket, readSavedBasket, saveBasket } from './saved-basket.ts';
+import { forgetBasket, keptSchedule, readSavedBasket, saveBasket } from './saved-basket.ts';
 
 const DEFAULT_MAX_SEATS = 6;
 
@@ -370,6 +370,7 @@ export class Basket {
     const held = this.#toSeats(seats.map(({ seatId }) => seatId));
     const before = this.#held;
     this.challenges.value = challenges;
+    this.schedule.value = keptSchedule(token) ?? this.schedule.peek();
     const hasTimeLeft = (this.timer.secondsLeft.peek() ?? 0) > 1;
     if (token === null && before.length > 0 && !hasTimeLeft && challenges.length === 0) return this.expire();
     const removed = this.seats.peek().filter((seat) => before.includes(seat) && !held.includes(seat));

@@ -5,6 +5,7 @@ import { performanceWithZone } from '@seatlog/seating-plans';
 import { useLocation } from 'preact-iso/router';
 import { useEffect, useRef } from 'preact/hooks';
 import { pause, sendRequest } from '../../page/http.ts';
+import { tabStorage } from '../../page/storage.ts';
 import { useLoaded } from '../../page/use-loaded.ts';
 import { useTitle } from '../../page/use-title.ts';
 import { TopBar } from '../top-bar.tsx';
@@ -14,11 +15,13 @@ import styles from './challenge-page.module.css';
 import { DoubtNotice, hasDoubt, setDoubt } from './doubt.tsx';
 import { classifyFailure, provesUnpaid } from './payment-outcome.ts';
 import { paymentTexts as texts } from './payment-texts.ts';
-import { saveBasket } from './saved-basket.ts';
+import { keptSchedule, saveBasket } from './saved-basket.ts';
 import { notifyTabs } from './tabs.ts';
 
 /** The buyer may confirm in another tab or on a phone. Each poll is a request to the payment provider. */
 const POLL_MS = 5000;
+/** The order whose ticket this page has last led to. */
+const SHOWN_KEY = 'seatlog.ticket-shown';
 
 export function ChallengePage({ params }: { readonly params?: Readonly<Record<string, string>> }) {
   const { eventId = '', orderId = '' } = params ?? {};
@@ -33,6 +36,9 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
 
   useEffect(() => {
     const left = new AbortController();
+    const wasShown = (): boolean => tabStorage.getItem(SHOWN_KEY) === orderId;
+    // *Back* from the ticket loads this page again, or continues the one from before the bank.
+    const mayBeBack = !wasShown() || isFromHistory();
     const follow = async () => {
       while (!left.signal.aborted) {
         const reply = await sendRequest<AcceptedReservation>(`/events/${eventId}/challenges/${orderId}`, { method });
@@ -40,13 +46,15 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
         // Until a slow provider responds, the server cannot know that the buyer has authenticated.
         const isAtBank = !reply.ok && reply.problem?.reason === 'payment_processing';
         const hasReturned = new URLSearchParams(location.search).has('payment_intent');
-        if (reply.ok || (classifyFailure(reply, true, 0) === 'final' && !(isAtBank && hasReturned))) {
+        if (reply.ok || (classifyFailure(reply, true) === 'final' && !(isAtBank && hasReturned))) {
           const isWaiting = !reply.ok && reply.problem?.challengeUrl !== undefined;
           if (!isWaiting) notifyTabs(eventId);
           if (reply.ok) {
             setDoubt(eventId, false);
             void refreshTickets();
-            return navigation.current.route(`/tickets/${reply.value.token}`, true);
+            const path = mayBeBack && wasShown() ? `/hall/${eventId}` : `/tickets/${reply.value.token}`;
+            tabStorage.setItem(SHOWN_KEY, orderId);
+            return navigation.current.route(path, true);
           }
           if (reply.problem?.reason === 'authentication_abandoned')
             return navigation.current.route(`/hall/${eventId}`, true);
@@ -118,6 +126,11 @@ export function ChallengePage({ params }: { readonly params?: Readonly<Record<st
   );
 }
 
+function isFromHistory(): boolean {
+  const [entry] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  return entry?.type === 'back_forward';
+}
+
 function Performance({ eventId }: { readonly eventId: string }) {
   const event = useLoaded<EventSummary>(`/events/${eventId}`);
   return event.type === 'loaded' && <b>{performanceWithZone(event.value)}</b>;
@@ -155,6 +168,6 @@ async function hasBasket(eventId: string): Promise<boolean | null> {
   if (!reply.ok) return null;
   const { token, seats } = reply.value;
   const seatIds = seats.map(({ seatId }) => seatId);
-  if (token !== null) saveBasket(eventId, { token, seatIds, heldIds: seatIds });
+  if (token !== null) saveBasket(eventId, { token, seatIds, heldIds: seatIds, schedule: keptSchedule(token) });
   return token !== null;
 }

@@ -8,11 +8,12 @@ import { type CardField, StripeCard, TestCards } from './card-fields.tsx';
 import { beginOrder, ContactFields, enteredFields } from './contact-fields.tsx';
 import { DoubtNotice, hasDoubt } from './doubt.tsx';
 import { MoveNotice } from './move-notice.tsx';
-import { pay } from './payment-attempt.ts';
+import { abandon, pay } from './payment-attempt.ts';
 import styles from './payment-form.module.css';
 import { paymentTexts as texts } from './payment-texts.ts';
 import type { Payment, PaymentState } from './payment.ts';
 import { SaleTerms } from './sale-terms.tsx';
+import { readAttempt } from './saved-attempt.ts';
 
 interface PaymentFormProps {
   readonly hall: Hall;
@@ -26,6 +27,8 @@ interface PaymentFormProps {
 
 /** On such a screen, the pay button stays in view. */
 const HIGH_SCREEN = '(height >= 480px)';
+/** This much of the card form stays above that button. All of Stripe's form would push the contact fields out of view. */
+const CARD_PEEK_PX = 80;
 
 export function PaymentForm({ hall, basket, payment, amount, isOpen }: PaymentFormProps) {
   const form = useRef<HTMLFormElement>(null);
@@ -38,9 +41,8 @@ export function PaymentForm({ hall, basket, payment, amount, isOpen }: PaymentFo
   const state = payment.state.value;
   const problem = state.type === 'ready' ? state.problem : null;
   const invalidField = problem?.issues?.[0]?.field;
-  const isHeld = basket.timer.secondsLeft.value !== null;
+  const isHeld = (basket.timer.secondsLeft.value ?? 0) > 0;
   const isInDoubt = hasDoubt(hall.plan.eventId);
-  const isSending = state.type === 'sending';
 
   useLayoutEffect(() => beginOrder(hall.plan.eventId, basket.seatIds), [hall, basket]);
   const seats = basket.seats.value.join();
@@ -117,38 +119,57 @@ export function PaymentForm({ hall, basket, payment, amount, isOpen }: PaymentFo
             </p>
           )}
           {isInDoubt && <DoubtNotice />}
-          {state.type === 'waiting' ? (
-            <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} />
-          ) : (
-            <div class={styles['actions']}>
-              {/* Not disabled while sending, because the button has the focus. */}
-              <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
-                {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
-              </button>
-              {isHeld && basket.timer.extensionsLeft.value > 0 && (
-                <button
-                  type="button"
-                  class="button large"
-                  aria-disabled={isSending}
-                  onClick={() => void basket.extend()}
-                >
-                  {texts.extend}
-                </button>
-              )}
-            </div>
-          )}
+          <NextStep basket={basket} payment={payment} amount={amount} isHeld={isHeld} isInDoubt={isInDoubt} />
         </div>
       </div>
     </form>
   );
 }
 
-/** Scrolls just far enough to show all of an element that is pinned to the bottom of the basket. */
+interface NextStepProps extends Pick<PaymentFormProps, 'basket' | 'payment' | 'amount'> {
+  readonly isHeld: boolean;
+  readonly isInDoubt: boolean;
+}
+
+/** The pay button, or what replaces it while an attempt has no outcome. */
+function NextStep({ basket, payment, amount, isHeld, isInDoubt }: NextStepProps) {
+  const state = payment.state.value;
+  if (state.type === 'unfinished') return <Unfinished payment={payment} />;
+  if (state.type === 'waiting')
+    return <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} onStop={() => payment.retries.abort()} />;
+  const isSending = state.type === 'sending';
+  const isFree = basket.total.value === 0;
+  return (
+    <>
+      {!isSending && state.wasStopped === true && !isInDoubt && (
+        <p class="message" role="status">
+          {texts.stopped}
+        </p>
+      )}
+      <div class={styles['actions']}>
+        {/* Not disabled while sending, because the button has the focus. */}
+        <button type="submit" class="button main large" aria-describedby="terms" aria-disabled={isSending}>
+          {isFree ? (isSending ? texts.booking : texts.book) : isSending ? texts.paying : texts.pay(amount)}
+        </button>
+        {isHeld && basket.timer.extensionsLeft.value > 0 && (
+          <button type="button" class="button large" aria-disabled={isSending} onClick={() => void basket.extend()}>
+            {texts.extend}
+          </button>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** Scrolls just far enough to show all of an element that is pinned to the bottom of the basket, and the card above it. */
 function revealPinned(element: HTMLElement | null): void {
   if (element === null) return;
   for (let parent = element.parentElement; parent?.closest('aside'); parent = parent.parentElement) {
     const edge = parent.getBoundingClientRect().bottom - Number.parseFloat(getComputedStyle(parent).paddingBottom);
     parent.scrollTop += Math.max(0, element.getBoundingClientRect().bottom - edge);
+    const card = element.previousElementSibling?.getBoundingClientRect();
+    const cardEnd = card === undefined ? -Infinity : Math.min(card.bottom, card.top + CARD_PEEK_PX);
+    parent.scrollTop += Math.max(0, cardEnd - element.getBoundingClientRect().top);
   }
 }
 
@@ -156,20 +177,51 @@ interface WaitingProps {
   readonly state: Extract<PaymentState, { readonly type: 'waiting' }>;
   readonly isHeld: boolean;
   readonly isInDoubt: boolean;
+  readonly onStop: () => void;
 }
 
 /** Replaces the pay button, and takes its focus, until the same request has been repeated. */
-function Waiting({ state, isHeld, isInDoubt }: WaitingProps) {
+function Waiting({ state, isHeld, isInDoubt, onStop }: WaitingProps) {
   const message = useRef<HTMLDivElement>(null);
   useEffect(() => message.current?.focus({ preventScroll: true }), []);
-  const { title, hint } = texts.waiting(state.failure, isHeld, isInDoubt);
+  const { title, hint } = texts.waiting(state.failure, isHeld, isInDoubt, state.code);
   return (
-    <div ref={message} class="message" role="status" tabIndex={-1}>
-      <b>{title}</b>
-      <br />
-      {hint}
-      {state.failure === 'busy' && <Countdown key={state} seconds={Math.ceil(state.retryAfterMs / 1000)} />}
-    </div>
+    <>
+      <div ref={message} class="message" role="status" tabIndex={-1}>
+        <b>{title}</b>
+        <br />
+        {hint}
+        {state.failure === 'busy' && <Countdown key={state} seconds={Math.ceil(state.retryAfterMs / 1000)} />}
+      </div>
+      {(state.failure === 'retry' || state.failure === 'busy') && (
+        // The second click of a double click on the pay button can land here.
+        <button type="button" class="button" onClick={({ detail }) => detail < 2 && onStop()}>
+          {texts.stop}
+        </button>
+      )}
+    </>
+  );
+}
+
+/** Replaces the pay button if the buyer returns to an order whose outcome is unknown. */
+function Unfinished({ payment }: Pick<PaymentFormProps, 'payment'>) {
+  const total = readAttempt(payment.eventId)?.request.expectedTotal;
+  return (
+    <>
+      <p class="message" role="status">
+        <b>{texts.unfinished}</b>
+        <br />
+        {texts.unfinishedHint(total)}
+      </p>
+      <div class={styles['actions']}>
+        <button type="button" class="button main large" onClick={() => payment.resume()}>
+          {texts.resume}
+        </button>
+        <button type="button" class="button large" onClick={() => abandon(payment)}>
+          {texts.abandon}
+        </button>
+      </div>
+    </>
   );
 }
 

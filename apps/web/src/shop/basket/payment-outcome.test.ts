@@ -16,6 +16,8 @@ it.each([
   ['A_REFUSAL_OF_THE_FUTURE', 'final'],
   ['PAYMENT_RATE_LIMITED', 'busy'],
   ['PAYMENT_UNAVAILABLE', 'retry'],
+  ['SEAT_LOCK_UNAVAILABLE', 'retry'],
+  ['RESERVATION_NOT_WRITTEN', 'retry'],
   ['SHUTTING_DOWN', 'retry'],
   ['OVERLOADED', 'busy'],
   ['RESERVATION_UNKNOWN', 'unknown'],
@@ -24,17 +26,12 @@ it.each([
   ['A_CODE_OF_THE_FUTURE', 'unknown'],
   [null, 'unknown'],
 ])('W8: %s is %s', (code, type) => {
-  expect(classifyFailure(failure(code), false, 0)).toBe(type);
+  expect(classifyFailure(failure(code), false)).toBe(type);
 });
 
 it('W8: an order whose outcome is unknown stays unknown until there is a final response', () => {
   for (const code of ['OVERLOADED', 'SHUTTING_DOWN', 'SEAT_LOCK_UNAVAILABLE']) {
-    expect(classifyFailure(failure(code), true, 9)).toBe('unknown');
+    expect(classifyFailure(failure(code), true)).toBe('unknown');
   }
-  expect(classifyFailure(failure('PAYMENT_DECLINED'), true, 0)).toBe('final');
-});
-
-it('gives up after three retries', () => {
-  expect(classifyFailure(failure('PAYMENT_UNAVAILABLE'), false, 2)).toBe('retry');
-  expect(classifyFailure(failure('PAYMENT_UNAVAILABLE'), false, 3)).toBe('final');
+  expect(classifyFailure(failure('PAYMENT_DECLINED'), true)).toBe('final');
 });

@@ -2,7 +2,7 @@ import type { Failure } from '../../page/http.ts';
 
 /**
  * - `final`: this request has bought nothing. The next try is a new attempt.
- * - `retry`: nothing was bought. The same request may succeed soon.
+ * - `retry`: nothing was bought. The request is repeated for as long as the seats are held.
  * - `busy`: nothing was bought. The same request will succeed when the shop has fewer buyers.
  * - `bank`: the bank is still working. The same request returns the outcome.
  * - `unknown`: the order may exist. The same request returns its outcome.
@@ -23,8 +23,6 @@ const types: Readonly<Record<string, FailureType>> = {
   SEAT_MAP_WARMING: 'busy',
 };
 
-const MAX_RETRIES = 3;
-
 /** The server has released the attempt, which may have used up its card token. The next try needs a new one. */
 export function hasEndedAttempt(problem: Failure['problem']): boolean {
   return problem?.code === 'PAYMENT_UNAVAILABLE' || problem?.code === 'RESERVATION_NOT_WRITTEN';
@@ -43,12 +41,11 @@ export function isTrueEitherWay(problem: Failure['problem']): boolean {
   return ['VALIDATION', 'SESSION_REQUIRED', 'SALE_NOT_STARTED', 'SALE_ENDED'].includes(problem?.code ?? '');
 }
 
-/** `wasUnknown` and `retries` describe the attempt before this failure. */
-export function classifyFailure({ problem, status }: Failure, wasUnknown: boolean, retries: number): FailureType {
+/** `wasUnknown` describes the attempt before this failure. */
+export function classifyFailure({ problem, status }: Failure, wasUnknown: boolean): FailureType {
   if (problem?.reason === 'payment_processing' && status >= 500) return 'bank';
   const type = types[problem?.code ?? ''] ?? (problem !== null && status < 500 ? 'final' : 'unknown');
   if (type === 'final') return 'final';
   // An earlier request of this attempt may still have succeeded.
-  if (wasUnknown && !hasEndedAttempt(problem)) return 'unknown';
-  return type === 'retry' && retries >= MAX_RETRIES ? 'final' : type;
+  return wasUnknown && !hasEndedAttempt(problem) ? 'unknown' : type;
 }

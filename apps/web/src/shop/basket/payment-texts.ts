@@ -1,5 +1,5 @@
 /** Texts of the payment, and of its confirmation by the bank. */
-import type { Problem } from '@seatlog/contracts';
+import type { Money, Problem } from '@seatlog/contracts';
 import { formatMinute, formatMoney } from '../../page/formats.ts';
 import { describeIssues } from '../../page/invalid-fields.ts';
 import { hallTexts } from '../../seat-map/hall-texts.ts';
@@ -75,11 +75,11 @@ export const paymentTexts = {
     const areKept = isHeld && !problem.code.startsWith('SALE_');
     return `${cause} You haven't been charged.${areKept ? ' Your seats are still held.' : ''} ${next}`.trimEnd();
   },
-  waiting: (failure: 'retry' | 'busy' | 'bank' | 'unknown', isHeld: boolean, isInDoubt = false) =>
+  waiting: (failure: 'retry' | 'busy' | 'bank' | 'unknown', isHeld: boolean, isInDoubt = false, code = '') =>
     ({
       retry: {
         title: isInDoubt ? 'This try has cost nothing.' : "You haven't been charged.",
-        hint: 'The payment did not go through. We are trying again.',
+        hint: `${causes[code]?.[0] ?? 'The payment did not go through.'} We keep trying${isHeld ? ', and your seats are still held' : ''}.`,
       },
       busy: { title: "It's very busy right now.", hint: isHeld ? 'Your seats are still held.' : 'You are in line.' },
       bank: {
@@ -91,6 +91,13 @@ export const paymentTexts = {
         hint: "Please don't pay again. This page continues on its own.",
       },
     })[failure],
+  stop: 'Stop trying',
+  stopped: "Your payment was not finished. You haven't been charged.",
+  unfinished: "We don't know yet whether your payment went through.",
+  unfinishedHint: (total?: Money) =>
+    `If you continue, you ${total?.amount ? `pay ${formatMoney(total)}` : 'book'} once, and never twice.`,
+  resume: 'Continue the payment',
+  abandon: 'Back to the basket',
 
   checking: 'Checking your payment …',
   confirm: 'Confirm the payment with your bank',

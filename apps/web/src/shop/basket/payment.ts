@@ -1,32 +1,31 @@
 /** The state of the basket's payment. `payment-attempt.ts` sends it. */
 import { signal, type Signal } from '@preact/signals';
-import type { Problem, ReservationRequest } from '@seatlog/contracts';
+import type { Problem } from '@seatlog/contracts';
 import type { HallLayout } from '@seatlog/seating-plans';
 import type { Basket } from './basket.ts';
-import { sendAttempt } from './payment-attempt.ts';
+import type { SeatHolds } from './holds.ts';
+import { MAX_IDLE_MS, sendAttempt, suspend } from './payment-attempt.ts';
 import type { FailureType } from './payment-outcome.ts';
-import { tabStorage } from '../../page/storage.ts';
+import { readAttempt, saveAttempt } from './saved-attempt.ts';
 
 export type PaymentState =
-  /** The visitor can pay. `problem` ended the previous attempt. */
-  | { readonly type: 'ready'; readonly problem: Problem | null }
+  /** The visitor can pay. `problem` ended the previous attempt. `wasStopped`: the visitor did, before anything was paid. */
+  | { readonly type: 'ready'; readonly problem: Problem | null; readonly wasStopped?: boolean }
   | { readonly type: 'sending' }
-  /** The same request is repeated after a delay. */
-  | { readonly type: 'waiting'; readonly failure: Exclude<FailureType, 'final'>; readonly retryAfterMs: number };
-
-export interface Attempt {
-  readonly key: string;
-  readonly request: ReservationRequest;
-  /** True if the order may exist. */
-  readonly isUnknown: boolean;
-  readonly waitsForBank?: boolean;
-  /** The number of requests with this key that all tabs had sent when this one got its last response. */
-  readonly requestCount: number;
-}
+  /** The same request is repeated after a delay. `code` is that of the last refusal. */
+  | {
+      readonly type: 'waiting';
+      readonly failure: Exclude<FailureType, 'final'>;
+      readonly retryAfterMs: number;
+      readonly code?: string | undefined;
+    }
+  /** The visitor has left an attempt whose outcome is unknown. Only the visitor can continue it. */
+  | { readonly type: 'unfinished' };
 
 export interface PaymentOptions {
   readonly layout: HallLayout;
   readonly basket: Basket;
+  readonly holds: SeatHolds;
   readonly userId: () => string;
   /** Marks the request for tracing, so that its journey can be shown. */
   readonly isTraced: boolean;
@@ -38,21 +37,39 @@ export interface PaymentOptions {
 export class Payment {
   readonly state: Signal<PaymentState> = signal({ type: 'ready', problem: null });
   readonly options: PaymentOptions;
-  readonly storageKey: string;
+  readonly eventId: string;
   isClosed = false;
+  /** Aborted to stop the retries of the current attempt. A request that is in flight still gets its outcome. */
+  retries = new AbortController();
+  #isTakingOver = false;
 
   constructor(options: PaymentOptions) {
     this.options = options;
-    this.storageKey = `seatlog.payment.${options.layout.plan.eventId}`;
+    this.eventId = options.layout.plan.eventId;
   }
 
-  /** Continues an attempt from before a reload. */
+  /** Takes over from the payment of the event's previous revision, which the buyer has not left. */
+  continueFrom(previous: Payment): void {
+    const { type } = previous.state.peek();
+    this.#isTakingOver = (type === 'sending' || type === 'waiting') && !previous.retries.signal.aborted;
+  }
+
+  /** Continues a stored attempt if the buyer has only reloaded the page. Any other visit asks before it pays. */
+  open(): void {
+    addEventListener('pagehide', this.#onPageHide);
+    const saved = readAttempt(this.eventId);
+    if (saved === null) return;
+    const isRecent = Math.abs(Date.now() - (saved.activeAt ?? 0)) < MAX_IDLE_MS;
+    if (this.#isTakingOver || (isRecent && wasReloaded())) this.resume();
+    else suspend(this, saved);
+  }
+
+  /** Sends the stored attempt again. It cannot get a new card token, because the card form may show another card. */
   resume(): void {
-    const saved = JSON.parse(tabStorage.getItem(this.storageKey) ?? 'null') as Attempt | null;
+    const saved = readAttempt(this.eventId);
     if (saved === null) return;
     this.state.value = { type: 'waiting', failure: saved.waitsForBank === true ? 'bank' : 'unknown', retryAfterMs: 0 };
-    this.options.basket.lock();
-    void sendAttempt(this, saved, async () => null);
+    void sendAttempt(this, saved, null);
   }
 
   /** The problem of an attempt says nothing about other seats. */
@@ -61,8 +78,22 @@ export class Payment {
     if (state.type === 'ready' && state.problem !== null) this.state.value = { type: 'ready', problem: null };
   }
 
-  /** Stops repeating requests because the visitor has left the page. Another instance can resume the attempt. */
+  /** Stops repeating requests because the visitor has left the page. */
   close(): void {
     this.isClosed = true;
+    this.retries.abort();
+    removeEventListener('pagehide', this.#onPageHide);
+    const saved = readAttempt(this.eventId);
+    if (saved !== null) saveAttempt(this.eventId, saved);
   }
+
+  /** The browser keeps the page for *Back*, and would continue its timers then. */
+  readonly #onPageHide = ({ persisted }: PageTransitionEvent): void => {
+    if (persisted) this.retries.abort();
+  };
+}
+
+function wasReloaded(): boolean {
+  const [entry] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  return entry?.type === 'reload' && new URL(entry.name).pathname === location.pathname;
 }

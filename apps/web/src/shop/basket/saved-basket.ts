@@ -7,7 +7,7 @@ interface SavedBasket {
   readonly heldIds?: readonly string[];
   readonly token: string | undefined;
   /** Of the event when the visitor came to choose these seats. */
-  readonly schedule?: Schedule;
+  readonly schedule?: Schedule | undefined;
 }
 
 const keyOf = (eventId: string): string => `seatlog.basket.${eventId}`;
@@ -27,4 +27,17 @@ export function saveBasket(eventId: string, basket: SavedBasket & { readonly hel
 
 export function forgetBasket(eventId: string): void {
   for (const storage of [tabStorage, browserStorage]) storage.removeItem(keyOf(eventId));
+}
+
+const AT_BANK_KEY = 'seatlog.schedule-at-bank';
+
+/** The basket is forgotten while its buyer is at the bank. If the payment fails there, it returns with the same token. */
+export function keepSchedule(token: string | undefined, schedule: Schedule): void {
+  browserStorage.setItem(AT_BANK_KEY, JSON.stringify({ token, schedule }));
+}
+
+/** Returns the schedule for which the buyer had chosen the seats of this basket, if they have been to the bank. */
+export function keptSchedule(token: string | null): Schedule | undefined {
+  const kept = JSON.parse(browserStorage.getItem(AT_BANK_KEY) ?? '{}') as Pick<SavedBasket, 'token' | 'schedule'>;
+  return kept.token === token ? kept.schedule : undefined;
 }

@@ -3,6 +3,7 @@ import { mayShop } from '@seatlog/contracts/queue-progress';
 import { useEffect, useState } from 'preact/hooks';
 import { isRefusal, isUnknownId, pause, pauseAfter, sendRequest } from '../../page/http.ts';
 import { tabStorage } from '../../page/storage.ts';
+import { readAttempt } from '../basket/saved-attempt.ts';
 import { isKnownBuyer } from '../buyer.ts';
 import { openWaitingPage, takeHandedPlace } from './hand-over.ts';
 
@@ -82,5 +83,5 @@ async function holdsSeats(eventId: string, unmounted: AbortSignal): Promise<bool
 /** A basket or a payment from before a reload needs no place. */
 function hasBegunToBuy(eventId: string): boolean {
   const basket = JSON.parse(tabStorage.getItem(`seatlog.basket.${eventId}`) ?? '{}') as object;
-  return 'token' in basket || tabStorage.getItem(`seatlog.payment.${eventId}`) !== null;
+  return 'token' in basket || readAttempt(eventId) !== null;
 }
