@@ -55,13 +55,22 @@ function latestAttempt(plan: Plan, events: readonly LabEvent[]): LabRun['attempt
     number: began.number,
     of: began.attempts,
     label: plan.cells.length === 1 ? '' : cellLabel(plan, cell),
-    etaSeconds: began.etaSeconds,
+    etaSeconds: secondsLeft(began, Date.now()),
     seconds: Math.min(cell.settings.seconds, MAX_SECONDS),
     series: events
       .slice(began.seq)
       .filter((event) => event.type === 'second')
       .slice(-MAX_SECONDS),
   };
+}
+
+/** Counts down from the estimate at the beginning of an attempt. An attempt that overruns leaves the share of the later ones. */
+function secondsLeft(
+  { at, etaSeconds, number, attempts }: Extract<LabEvent, { type: 'attempt-began' }>,
+  now: number,
+): number {
+  const later = attempts - number;
+  return Math.round(Math.max(etaSeconds - (now - Date.parse(at)) / 1000, (etaSeconds * later) / (later + 1)));
 }
 
 function messageOf(event: LabEvent): string {

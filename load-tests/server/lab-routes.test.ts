@@ -1,20 +1,21 @@
 // @module-tag long
 import { folderOfSuite } from '@seatlog/local-stack/testing';
-import type { LabPlan } from '@seatlog/view-contracts';
+import type { LabPlan, LabRun } from '@seatlog/view-contracts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { ControlServer } from './control-server.ts';
 import { findRun, listRuns } from '../run/run-folder/run-folder.ts';
-import { activeRun } from '../run/runner/machine-lock.ts';
+import { activeRun, lockMachine } from '../run/runner/machine-lock.ts';
 import { addLabRoutes } from './lab-routes.ts';
 
 const directory = folderOfSuite();
 const server = new ControlServer();
+const demo = { suspend: vi.fn(async () => {}), resume: vi.fn() };
 const headers = { authorization: `Bearer ${server.key}`, 'content-type': 'application/json' };
 
 beforeAll(async () => {
   // The lock of the machine is in the temporary directory.
   vi.stubEnv('TMPDIR', directory).stubEnv('SEATLOG_LAB_DIR', directory);
-  addLabRoutes(server.routes);
+  addLabRoutes(server.routes, demo);
   await server.listen();
 });
 afterAll(async () => {
@@ -67,4 +68,25 @@ it('starts one run at a time, which a terminal can interrupt', async () => {
   await expect.poll(() => folder.events().length).toBeGreaterThan(1);
   process.kill(activeRun()!.pid, 'SIGINT');
   await expect.poll(() => folder.events().at(-1)).toMatchObject({ type: 'ended', state: 'interrupted' });
+});
+
+it('closes the shop only when its run has the machine, and counts its time down during an attempt', async () => {
+  await expect.poll(() => demo.resume.mock.calls.length).toBeGreaterThan(0);
+  const suspension = Promise.withResolvers<void>();
+  demo.suspend.mockClear().mockReturnValueOnce(suspension.promise);
+  const { id } = await post({ brokers: 1, rate: 10, seconds: 600, repeats: 1 });
+  const read = async () => (await (await fetch(`${server.url}/lab/runs/${id}`, { headers })).json()) as LabRun;
+  {
+    using _other = await lockMachine('other', AbortSignal.timeout(60_000), () => {});
+    await expect.poll(async () => (await read()).messages.join()).toContain('waiting for the run other');
+    expect(demo.suspend).not.toHaveBeenCalled();
+  }
+  await expect.poll(() => demo.suspend.mock.calls.length).toBe(1);
+  expect([activeRun()?.run, (await read()).attempt]).toEqual([id, null]);
+  suspension.resolve();
+  await expect.poll(async () => (await read()).attempt).not.toBeNull();
+  const { etaSeconds } = (await read()).attempt!;
+  await expect.poll(async () => (await read()).attempt?.etaSeconds).toBeLessThan(etaSeconds);
+  process.kill(activeRun()!.pid, 'SIGINT');
+  await expect.poll(async () => (await read()).state).toBe('interrupted');
 });

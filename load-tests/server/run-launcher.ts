@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { programFile } from '@seatlog/local-stack';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLock, programFile, tryLock } from '@seatlog/local-stack';
 import { errorMessage } from '@seatlog/runtime';
 import { ControlError } from './control-server.ts';
 import type { Plan } from '../run/plan/plan.ts';
@@ -10,6 +11,7 @@ import { labDirectory, RunFolder, type RunState } from '../run/run-folder/run-fo
 import { activeRun } from '../run/runner/machine-lock.ts';
 
 const MAX_ERROR_LENGTH = 2000;
+const POLL_MS = 100;
 
 /** Other work on this machine, which would distort the figures of a run. */
 export interface Suspendable {
@@ -63,15 +65,31 @@ export class RunLauncher {
   }
 
   async #execute(folder: RunFolder, stopping: AbortSignal): Promise<void> {
-    await this.#demo?.suspend();
-    if (stopping.aborted) return;
+    using launching = new DisposableStack();
+    const lock = tryLock(folder.launcherLockFile);
+    if (isLock(lock)) launching.defer(() => lock.release());
     const errors = openSync(errorFile(folder), 'a');
     const child = spawn(process.execPath, [programFile('seatlog'), 'lab', 'resume', folder.path], {
       stdio: ['ignore', 'ignore', errors],
     });
     closeSync(errors);
     stopping.addEventListener('abort', () => child.kill('SIGTERM'));
-    await once(child, 'exit');
+    const exited = once(child, 'exit');
+    const isRunning = (): boolean => child.pid !== undefined && child.exitCode === null && child.signalCode === null;
+    // Another run may get the machine first. The shop stays open for as long as this one waits.
+    const hasMachine = async (): Promise<boolean> => {
+      while (isRunning() && activeRun()?.pid !== child.pid) await sleep(POLL_MS);
+      return isRunning() && !stopping.aborted;
+    };
+    const suspend = async (): Promise<void> => {
+      if (await hasMachine()) await this.#demo?.suspend();
+      launching.dispose();
+    };
+    try {
+      await Promise.all([exited, suspend()]);
+    } finally {
+      child.kill('SIGTERM');
+    }
   }
 }
 

@@ -46,11 +46,14 @@ export class RunFolder {
   readonly id: string;
   /** Held by the process that executes the run. */
   readonly lockFile: string;
+  /** Held by the launcher of the run until it has stopped the demo. */
+  readonly launcherLockFile: string;
 
   constructor(path: string) {
     this.path = path;
     this.id = basename(path);
     this.lockFile = join(path, 'runner.lock');
+    this.launcherLockFile = join(path, 'launcher.lock');
   }
 
   /** Also deletes the process logs of old runs. */

@@ -25,14 +25,20 @@ export function lockFolder(folder: RunFolder): Disposable {
   return { [Symbol.dispose]: () => lock.release() };
 }
 
-/** A load test of a running shop does not lock the machine, so that shards can share one. */
+/**
+ * A load test of a running shop does not lock the machine, so that shards can share one. A run that the console has started
+ * also waits until the demo has stopped, which begins only when the run has the machine.
+ */
 export async function lockMachineFor(
   folder: RunFolder,
   signal: AbortSignal,
   emit: (event: LabEventBody) => void,
 ): Promise<Disposable | null> {
   if (folder.plan().load?.target) return null;
-  return await lockMachine(folder.id, signal, (message) => emit({ type: 'progress', message }));
+  using locks = new DisposableStack();
+  locks.use(await lockMachine(folder.id, signal, (message) => emit({ type: 'progress', message })));
+  while (lockHolder(folder.launcherLockFile) !== null) await systemSleep(POLL_MS, signal);
+  return locks.move();
 }
 
 /** Waits until no other run uses the machine, and calls `onWait` once for each run that it waits for. */

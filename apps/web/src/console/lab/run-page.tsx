@@ -90,7 +90,7 @@ function headingOf({ state, attempt, finishedAttempts }: LabRun): { heading: str
   const { number, of, label, etaSeconds } = attempt;
   return {
     heading: `Attempt ${number} of ${of}${label && `: ${label}`}`,
-    lead: `About ${formatDuration(etaSeconds * 1000)} left. ${lead}`,
+    lead: `${etaSeconds > 0 ? `About ${formatDuration(etaSeconds * 1000)} left.` : 'It takes longer than estimated.'} ${lead}`,
   };
 }
 
