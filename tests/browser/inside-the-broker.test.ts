@@ -212,7 +212,10 @@ describe('inside the broker', { tags: 'chromium' }, () => {
       offsets: [start + 5, start + 5],
       error: null,
     });
-    await see(page, `Broker ${follower} leaves the in-sync set, because its session has ended`);
+    await see(
+      page,
+      `Broker ${follower} leaves the in-sync set, because the controller has fenced it after a crash or a session timeout`,
+    );
     await watermark(page, start + 6);
     await see(page, '1 waiting send is acknowledged');
     const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Save recording')]);

@@ -70,6 +70,8 @@ export class BrokerStates {
     const broker = this.#brokers.get(brokerId);
     const process = this.processOf(brokerId)?.state;
     if (process === 'paused' || process === 'down') return process;
+    // A killed process is also `stopping` for a moment. A broker that shuts down reports that itself.
+    if (!broker?.isConnected && process === 'stopping') return 'down';
     if (!broker?.isConnected) return process === 'running' ? 'silent' : (process ?? 'down');
     return broker.node !== null && now - broker.seenAt > SILENCE_MS ? 'silent' : null;
   }

@@ -117,7 +117,7 @@ const actionTexts: Readonly<Record<StageAction['action'], string>> = {
 export const causeTexts: Readonly<Record<IsrChangeCause, string>> = {
   lag: 'it has lagged for too long',
   'caught-up': 'it has caught up',
-  fenced: 'its session has ended',
+  fenced: 'the controller has fenced it after a crash or a session timeout',
   stopping: 'it is shutting down',
   restarted: 'it has restarted',
   offline: 'its log has failed',
