@@ -43,7 +43,7 @@ async function followWaitingOrders(page: Page) {
   await phone.close();
   await page.getByRole('heading', { name: /the shop accepts [1-9]\d*, the workers confirm 0/ }).waitFor();
   await page.getByRole('row', { name: /^waiting in the partition/ }).waitFor();
-  await page.getByText('Orders are waiting for the workers.').waitFor();
+  await page.getByText(/^Lag: .* The oldest order has waited/).waitFor();
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.evaluate(() => scrollTo(0, 0));
   const screenEnd = (await page.getByRole('contentinfo').boundingBox())!.y;

@@ -87,11 +87,13 @@ export class Stage implements AsyncDisposable {
       return {};
     });
     routes.get('/processes', () =>
-      this.#processes.map((process) => ({
-        ...this.#statusOf(process),
-        ...(this.#suspendedGhostBuyers !== null && { isSuspended: true }),
-        lastError: this.#errors?.of(process.status.name),
-      })),
+      this.#processes
+        .filter((process) => this.#system.controlRoom?.hasRemoved(process) !== true)
+        .map((process) => ({
+          ...this.#statusOf(process),
+          ...(this.#suspendedGhostBuyers !== null && { isSuspended: true }),
+          lastError: this.#errors?.of(process.status.name),
+        })),
     );
     routes.post<{ Params: { name: string } }>('/processes/:name', ({ params, body }) =>
       this.#act(params.name, stageRequestSchema.parse(body)),

@@ -11,6 +11,7 @@ import { createQuietClient, plural, stallDatabase } from '@seatlog/load-tests';
 import { ControlError } from '@seatlog/load-tests/server';
 import { createPaymentGateway, type PaymentGateway } from '@seatlog/payments';
 import { performanceName } from '@seatlog/seating-plans';
+import { createCpuMeter } from '@seatlog/service/cpu-meter';
 import type {
   ControlAction,
   ControlMark,
@@ -31,7 +32,7 @@ import { RecordedSale } from './recorded-sale.ts';
 import { ReplicaReader } from './replica-reader.ts';
 import { SaleControls, type Workers } from './sale-controls.ts';
 import { Spike, type SpikeRequest } from './spike.ts';
-import { describeBuyers, describeOrders } from './spike-outcome.ts';
+import { describeBuyers, describeOrders, withSaturation } from './spike-outcome.ts';
 import { WorkerGroupReader } from './worker-group.ts';
 
 const INTERVAL_MS = 1000;
@@ -64,6 +65,8 @@ export class ControlRoom implements AsyncDisposable {
   readonly #kept = new KeptSettings();
   readonly #closing = new AbortController();
   #spike: Spike | null = null;
+  /** The busy share of the cores in each second of that spike in which buyers arrived. */
+  #busyShares: number[] = [];
   #experiment: ExperimentRun | null = null;
   #settings: SaleSettings = {};
   #readAt = -Infinity;
@@ -124,6 +127,10 @@ export class ControlRoom implements AsyncDisposable {
 
   readFacts(): StagedFacts {
     return { losses: this.#record.lossesByEvent(), simulated: this.#sale.stack.simulated };
+  }
+
+  hasRemoved(process: StagedProcess): boolean {
+    return this.#controls.hasRemoved(process);
   }
 
   /** For a change that was made elsewhere, such as with a command of Docker. */
@@ -191,8 +198,9 @@ export class ControlRoom implements AsyncDisposable {
     const counts = { accepted, ...this.#record.countsSince(status.startedAt) };
     const isOpen = counts.lost.length + counts.waiting + counts.unchecked > 0;
     const hasNoReport = status.state === 'stopped' && buyers.arrived > 0;
-    if (!leftOrdersOpen && !isOpen && !hasNoReport) return status;
-    return { ...status, outcome: `${describeBuyers(buyers)} ${describeOrders(counts)}` };
+    const isOutdated = leftOrdersOpen || isOpen || hasNoReport;
+    const outcome = isOutdated ? `${describeBuyers(buyers)} ${describeOrders(counts)}` : status.outcome;
+    return { ...status, outcome: withSaturation(outcome, this.#busyShares) };
   }
 
   #change(settings: SaleSettings, mark: (text: string) => void = () => undefined): Promise<SaleSettings> {
@@ -269,10 +277,15 @@ export class ControlRoom implements AsyncDisposable {
     await this.#controls.setSwitches({ eventWithoutQueue: request.waitingRoom ? null : request.eventId });
     this.#requireNoSpike();
     const { stack } = this.#sale;
+    const readBusyShare = createCpuMeter();
+    this.#busyShares = [];
     this.#spike = new Spike(stack, request, {
       addOrders: (orders) => this.#record.addOrders(orders.map((order) => ({ ...order, eventName }))),
-      addSecond: (second) =>
-        this.#record.addSecond({ ...second, isSimulated: Object.values(stack.simulated).some((ms) => ms > 0) }),
+      addSecond: (second) => {
+        const busyShare = readBusyShare();
+        if (second.offered > 0) this.#busyShares.push(busyShare);
+        this.#record.addSecond({ ...second, isSimulated: Object.values(stack.simulated).some((ms) => ms > 0) });
+      },
     });
     // An API that does not respond restarts without the switch.
     void this.#spike.ended.then(() => this.#controls.setSwitches({ eventWithoutQueue: null })).catch(() => undefined);

@@ -9,10 +9,11 @@ import {
   conclusionOf,
   type ExperimentPlan,
   hasCaughtUp,
-  SATURATION,
+  isAccepting,
   type StepPlan,
   typicalTime,
 } from './experiments.ts';
+import { SATURATED_SHARE, SATURATION } from './spike-outcome.ts';
 import type { TimedOrder } from './tickets.ts';
 
 /** Longer than any experiment. It ends its spike itself. */
@@ -28,8 +29,6 @@ const RECOVERY_MS = 5000;
 const FAILOVER_MS = 14_000;
 const PATIENCE_MS = 60_000;
 const POLL_MS = 200;
-/** From this busy share of the cores on, processes wait for a core, which theory leaves out. */
-const SATURATED_SHARE = 0.9;
 
 export interface ExperimentControls {
   readonly read: () => StagedSale;
@@ -201,6 +200,10 @@ export class ExperimentRun {
       await this.#controls.change(change);
       await sleep(SETTLE_MS, undefined, { signal: this.#stopping.signal });
     }
+    // After a failover, the shop can refuse every order for a while. A kill would then have no orders to lose.
+    this.#note('Waiting until the shop accepts orders…');
+    const since = Date.now();
+    await this.#until('The shop has not accepted orders again', (sale) => isAccepting(sale, since, this.#plan.rate));
     this.#note('Holding the followers, then killing the leader…');
     const heldAt = Date.now();
     const replicas = await this.#controls.holdAndKill();

@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
-import { conclusionOf, EXPERIMENTS, hasCaughtUp, typicalTime } from './experiments.ts';
+import { conclusionOf, EXPERIMENTS, hasCaughtUp, isAccepting, typicalTime } from './experiments.ts';
 import { type DecidedOrder, Tickets } from './tickets.ts';
 
 it.each([
   [[20, 100, 0, 41], 'agrees', 'With acks=1, it lost 41'],
   [[900, 100, 2, 41], 'failed', 'A guarantee is broken: the killed leader lost 2'],
-  [[20, 100, 0, 0], 'differs', 'inconclusive'],
+  [[20, 100, 0, 0], 'differs', 'acks=all cost each buyer 100 ms. The kills are inconclusive'],
+  [[900, 310, 0, 41], 'differs', 'acks=all cost each buyer 310 ms. With acks=all, the killed leader lost no'],
+  [[900, -40, 0, 41], 'differs', 'The cost of acks=all could not be measured.'],
   [[900, 100, 0, 41], 'differs', 'differ from theory. Try it again.'],
   [[900, 100, 0, 70], 'differs', 'lost no accepted order. With acks=1, it lost 70.'],
   [[900, 100, 0, 70], 'differs', 'The cores of this machine were saturated', true],
@@ -85,11 +87,45 @@ it.each([
   (records, backlog, since, expected) => {
     const partitions = [{ partition: 0, owner: null, backlog: records, perSecond: 30 }];
     const group = { at: 1000, isRebalancing: false, workers: [], partitions };
-    expect(hasCaughtUp({ group, tickets: [{ at: 1000, confirmed: 30, waitMs: 0, backlog }] }, since, 30)).toBe(
-      expected,
-    );
+    expect(
+      hasCaughtUp({ group, tickets: [{ at: 1000, confirmed: 30, waitMs: 0, backlog, oldestMs: 0 }] }, since, 30),
+    ).toBe(expected);
   },
 );
+
+it.each([
+  [[20, 19], 0, 0, true],
+  [[20, 0], 20, 0, false],
+  [[20, 12], 8, 0, false],
+  [[0, 20], 0, 0, false],
+  [[20, 19], 0, 1500, false],
+])(
+  'L25 after %j accepted orders and %d failures since %d, the leader may be killed: %s',
+  (counts, failed, since, expected) => {
+    const seconds = counts.map((accepted, n) => {
+      return { at: 1000 * (n + 1), offered: 20, accepted, p50Ms: 9, p99Ms: 9, failures: { OVERLOADED: n * failed } };
+    });
+    expect(isAccepting({ seconds }, since, 20)).toBe(expected);
+  },
+);
+
+it('L10: knows the oldest unconfirmed order of each second, while newer orders are confirmed', async () => {
+  const decided = [{ orderId: 'new', at: 2600, isConfirmed: true }];
+  const tickets = new Tickets(
+    async () => decided.splice(0),
+    () => false,
+  );
+  tickets.add([
+    { orderId: 'old', acceptedAt: 500 },
+    { orderId: 'new', acceptedAt: 2500 },
+  ]);
+  await tickets.check(3000, true);
+  const overtaken = { at: 3000, confirmed: 1, waitMs: 100, backlog: 1, oldestMs: 2500 };
+  expect(tickets.seconds).toEqual([overtaken]);
+  decided.push({ orderId: 'old', at: 3500, isConfirmed: true });
+  await tickets.check(4000, true);
+  expect(tickets.seconds).toEqual([overtaken, { at: 4000, confirmed: 1, waitMs: 3000, backlog: 0, oldestMs: 0 }]);
+});
 
 it.each([
   [0, 20],

@@ -4,6 +4,7 @@ import { median, sum } from '@seatlog/load-tests/instruments';
 import { REPLICA_DISTANCES } from '@seatlog/view-contracts';
 import type { Experiment, ExperimentStep, SaleSettings, StagedSale } from '@seatlog/contracts';
 import { HOLD_BEFORE_KILL_MS } from './leader-faults.ts';
+import { SATURATION } from './spike-outcome.ts';
 
 /** A measured rate agrees with theory within this share. */
 const TOLERANCE = 0.15;
@@ -57,6 +58,9 @@ const STALLED_BUYERS = 20;
 const PROMPT = { text: 'under 0.5 s', min: 0, max: 500 };
 /** The typical buyer arrives in the middle of the stall, and then also waits for the inserts of the earlier ones. */
 const STALLED = { text: `${STALL_MS / 2000} s or more`, min: (STALL_MS / 2) * (1 - TIME_TOLERANCE), max: 60_000 };
+
+const costOfAcks = (addedMs: number): string =>
+  addedMs > 0 ? `acks=all cost each buyer ${Math.round(addedMs)} ms.` : 'The cost of acks=all could not be measured.';
 
 function answerOnLog([, without = 0, , withLog = 0]: readonly number[], steps: readonly ExperimentStep[]): string {
   const time = (ms: number): string =>
@@ -161,8 +165,8 @@ export const EXPERIMENTS: readonly ExperimentPlan[] = [
         expected: { text: `about ${HELD_ORDERS} lost`, min: HELD_ORDERS / 2, max: HELD_ORDERS * 1.5 },
       },
     ],
-    answer: ([, added, , lost]) =>
-      `acks=all cost each buyer ${added} ms. In return, the killed leader lost no accepted order. With acks=1, it lost ${lost}.`,
+    answer: ([, added = 0, , lost]) =>
+      `${costOfAcks(added)} In return, the killed leader lost no accepted order. With acks=1, it lost ${lost}.`,
   },
 ];
 
@@ -180,12 +184,19 @@ export function hasCaughtUp(
   return group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < rate / 3;
 }
 
+/** Returns whether the latest two seconds are after `since`, and the shop has accepted orders in both without a failure. */
+export function isAccepting({ seconds }: Pick<StagedSale, 'seconds'>, since: number, rate: number): boolean {
+  const latest = seconds.slice(-2).filter(({ at }) => at > since);
+  return (
+    latest.length === 2 &&
+    latest.every(({ accepted, failures }) => accepted >= rate / 4 && sum(Object.values(failures)) === 0)
+  );
+}
+
 /** Returns the median of the buyers' times. A buyer who has failed counts like the slowest of the others. */
 export function typicalTime(timesMs: readonly number[], failed: number): number {
   return median([...timesMs, ...Array<number>(failed).fill(Math.max(...timesMs))]);
 }
-
-export const SATURATION = 'The cores of this machine were saturated, which slows every process down.';
 
 /** A busy machine shifts all rates. They still answer the question if they rise, fall and stay level as theory says. */
 function showsSteps({ rate }: ExperimentPlan, steps: readonly ExperimentStep[]): boolean {
@@ -219,14 +230,16 @@ export function conclusionOf(
       'failed',
       `A guarantee is broken: the killed leader lost ${broken.value} of the orders that were accepted with acks=all. No busy machine may cause that, so please report it.`,
     ];
+  const added = steps.find(({ figure }) => figure === 'added')?.result?.value;
   if (differing.some(({ figure, value }) => figure === 'lost' && value === 0))
     return [
       'differs',
-      'The experiment is inconclusive, because the kill had no effect: even acks=1 lost no order. Try it again.',
+      `${costOfAcks(added ?? 0)} The kills are inconclusive: even with acks=1, the leader had accepted no order that its followers lacked. Try it again.`,
     ];
   const { accepted = plan.rate } = first;
   const lost = steps.findLast(({ figure }) => figure === 'lost')?.result?.value;
   const sentences = [
+    added !== undefined && costOfAcks(added),
     // Whether orders are lost does not depend on the speed of the machine.
     lost !== undefined && `With acks=all, the killed leader lost no accepted order. With acks=1, it lost ${lost}.`,
     'The figures marked with ≠ differ from theory.',

@@ -90,8 +90,8 @@ it('L10: counts the tickets of each second, their wait and the backlog, and zero
   await tickets.check(4000, true);
   await tickets.check(4000, true);
   expect(tickets.seconds.slice(-2)).toEqual([
-    { at: 3000, confirmed: 0, waitMs: null, backlog: 3 },
-    { at: 4000, confirmed: 1, waitMs: 2500, backlog: 1 },
+    { at: 3000, confirmed: 0, waitMs: null, backlog: 3, oldestMs: 1800 },
+    { at: 4000, confirmed: 1, waitMs: 2500, backlog: 1, oldestMs: 2800 },
   ]);
   expect(tickets.undecided.map(({ orderId }) => orderId)).toEqual(['c', 'lost']);
 });

@@ -32,6 +32,8 @@ export class SaleControls {
   readonly #acks: AcksHistory;
   /** New workers are listed only when they are ready. */
   #scalingTo: number | null = null;
+  /** The names of the workers that a lower number of workers has stopped. */
+  #removed: ReadonlySet<string> = new Set();
 
   constructor(stack: StagedShop, admin: Admin, workers: Workers, acks = new AcksHistory()) {
     this.#stack = stack;
@@ -58,6 +60,11 @@ export class SaleControls {
       workers,
       ...this.#stack.simulated,
     });
+  }
+
+  /** Such a worker is down on purpose, unlike a killed one. */
+  hasRemoved({ status }: Pick<StagedProcess, 'status'>): boolean {
+    return this.#removed.has(status.name) && ['down', 'stopping'].includes(status.state);
   }
 
   /** Calls `mark` with a few words after each change. */
@@ -137,6 +144,7 @@ export class SaleControls {
       .all()
       .toSorted((a, b) => a.status.name.localeCompare(b.status.name, 'en', { numeric: true }));
     this.#scalingTo = count;
+    this.#removed = new Set(workers.slice(count).map(({ status }) => status.name));
     for (const worker of workers.slice(0, count)) worker.start();
     await Promise.all([
       ...workers.slice(count).map((worker) => worker.stop()),

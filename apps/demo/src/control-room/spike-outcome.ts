@@ -41,3 +41,13 @@ export function describeOrders({ accepted, lost, waiting, unchecked }: OrderCoun
   if (sentences.length > 0) return sentences.join(' ');
   return `The workers have caught up: ${orders(accepted, 'accepted order is', 'accepted orders are')} decided, and none is lost.`;
 }
+
+/** From this busy share of the cores on, processes wait for a core. */
+export const SATURATED_SHARE = 0.9;
+export const SATURATION = 'The cores of this machine were saturated, which slows every process down.';
+
+/** Adds that the cores were saturated, if they were in a quarter of the seconds. `busyShares` has one for each second. */
+export function withSaturation(outcome: string | null, busyShares: readonly number[]): string | null {
+  const saturated = busyShares.filter((share) => share >= SATURATED_SHARE).length;
+  return outcome !== null && 4 * saturated > busyShares.length ? `${outcome} ${SATURATION}` : outcome;
+}

@@ -27,6 +27,23 @@ export interface TimedOrder {
 /** Returns those of the orders that the workers have decided. */
 export type DecisionReader = (orderIds: readonly string[]) => Promise<readonly DecidedOrder[]>;
 
+/** Orders that wait at the same time. */
+interface Backlog {
+  readonly count: number;
+  /** When the oldest of them was accepted. */
+  readonly since: number;
+}
+
+const NO_BACKLOG: Backlog = { count: 0, since: Infinity };
+
+const merge = (one: Backlog, other: Backlog): Backlog => ({
+  count: one.count + other.count,
+  since: Math.min(one.since, other.since),
+});
+
+const backlogOf = (orders: readonly FollowedOrder[]): Backlog =>
+  orders.reduce((all, { acceptedAt }) => merge(all, { count: 1, since: acceptedAt }), NO_BACKLOG);
+
 const endOfSecond = (at: number): number => Math.ceil(at / 1000) * 1000;
 
 export class Tickets {
@@ -38,7 +55,7 @@ export class Tickets {
   /** The wait of each confirmed order, by the end of its second. Seconds in which nothing could happen are missing. */
   readonly #waits = new Map<number, number[]>();
   /** By the end of a second: the orders that waited then, and have been decided since. */
-  readonly #formerBacklog = new Map<number, number>();
+  readonly #formerBacklog = new Map<number, Backlog>();
   readonly #timed: (TimedOrder & { readonly confirmedAt: number })[] = [];
 
   constructor(read: DecisionReader, isLost: (orderId: string) => boolean) {
@@ -52,17 +69,16 @@ export class Tickets {
 
   get seconds(): readonly TicketSecond[] {
     const waiting = this.undecided.filter(({ orderId }) => !this.#isLost(orderId));
-    const arrivals = [...Map.groupBy(waiting, ({ acceptedAt }) => endOfSecond(acceptedAt))];
-    const stillWaitingAt = (at: number): number =>
-      sum(arrivals.map(([second, orders]) => (second <= at ? orders.length : 0)));
+    const bySecond = Map.groupBy(waiting, ({ acceptedAt }) => endOfSecond(acceptedAt));
+    const arrivals = Array.from(bySecond.values(), backlogOf);
     return [...this.#waits]
       .filter(([at]) => at <= this.countedUntil)
-      .map(([at, waits]) => ({
-        at,
-        confirmed: waits.length,
-        waitMs: waits.length === 0 ? null : waits.reduce((max, ms) => Math.max(max, ms)),
-        backlog: (this.#formerBacklog.get(at) ?? 0) + stillWaitingAt(at),
-      }))
+      .map(([at, waits]) => {
+        const stillWaiting = arrivals.filter(({ since }) => since <= at);
+        const { count, since } = stillWaiting.reduce(merge, this.#formerBacklog.get(at) ?? NO_BACKLOG);
+        const waitMs = waits.length === 0 ? null : waits.reduce((max, ms) => Math.max(max, ms));
+        return { at, confirmed: waits.length, waitMs, backlog: count, oldestMs: Math.max(0, at - since) };
+      })
       .sort((one, other) => one.at - other.at);
   }
 
@@ -111,7 +127,10 @@ export class Tickets {
       this.#undecided.delete(orderId);
       if (isLost) continue;
       for (let second = endOfSecond(acceptedAt); second < at; second += 1000)
-        this.#formerBacklog.set(second, (this.#formerBacklog.get(second) ?? 0) + 1);
+        this.#formerBacklog.set(
+          second,
+          merge(this.#formerBacklog.get(second) ?? NO_BACKLOG, { count: 1, since: acceptedAt }),
+        );
       if (!isConfirmed) continue;
       // A fast worker can store an order before its buyer has the response.
       const responseMs = acceptedAt - orderedAt;

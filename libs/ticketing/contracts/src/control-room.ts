@@ -121,6 +121,8 @@ export interface TicketSecond {
   readonly waitMs: number | null;
   /** The accepted orders that wait for a decision at its end. Lost orders do not wait. */
   readonly backlog: number;
+  /** The age of the oldest of those orders, or 0. `waitMs` misses them, because it has only confirmed orders. */
+  readonly oldestMs: number;
 }
 
 export interface WorkerGroup {

@@ -14,6 +14,7 @@ function historyOf(figures: (second: number) => object) {
       confirmed: 15,
       waitMs: 100,
       backlog: 2,
+      oldestMs: 50,
       p50Ms: 9,
       p99Ms: 20,
       failures: {},
@@ -27,7 +28,7 @@ it('L12: gives the figures before and after a change, once its seconds have pass
   const history = historyOf((n) => (n < 10 ? {} : { confirmed: 4 + 2 * (n % 2), p50Ms: 95 + n, isSimulated: true }));
   expect(effectOf(mark, { ...history, at: 12_000 })).toMatch(/^Measuring/);
   expect(effectOf(mark, history)).toBe(
-    'Before → after (with simulated waiting): buyers/s 15 → 15, accepted/s 15 → 15, confirmed/s 15 → 5, response 9 ms → 112 ms, wait for a ticket 100 ms → 100 ms.',
+    'Before → after (with simulated waiting): buyers/s 15 → 15, accepted/s 15 → 15, confirmed/s 15 → 5, backlog 2 → 2, response 9 ms → 112 ms, longest wait for a ticket 100 ms → 100 ms.',
   );
   expect(effectOf(mark, { ...history, seconds: [] })).toMatch(/nothing to compare/);
   const marks = [mark, { ...mark, id: 2, at: 15_000, type: 'kill' as const }];
@@ -71,13 +72,35 @@ it('L13: names the failed requests beside a kill that has lost nothing', () => {
 });
 
 it.each([
-  [25, 'Orders are waiting for the workers.', true],
+  [25, 'The lag is not known. The oldest order has waited 3 s.', true],
   [18, 'Peak backlog: 90 orders. It took 9 s to drain.', false],
   [0, 'Peak backlog: 2 orders. They were the work in progress.', false],
 ])('L10: gives the peak of a backlog that lasts until second %d, and its time to drain', (end, text, isAlarm) => {
-  const history = historyOf((n) => (n < end ? { backlog: 90 - 4 * Math.abs(n - 9), waitMs: 3000 } : {}));
-  const room = { ...history, spike: { startedAt: 0 } as SpikeStatus };
+  const history = historyOf((n) => (n < end ? { backlog: 90 - 4 * Math.abs(n - 9), oldestMs: 3000 } : {}));
+  const room = { ...history, group: null, spike: { startedAt: 0 } as SpikeStatus };
   expect([backlogOf(room), ordersWait(room)]).toEqual([text, isAlarm]);
+});
+
+it('L10: claims no drain while new partitions are fast, and the old backlog stays in the first one', () => {
+  // From the change on, only the orders of the new partitions are confirmed in most seconds.
+  const history = historyOf((n) => ({
+    backlog: 456 - 6 * Math.abs(n - 9),
+    oldestMs: 15_000 + 1000 * n,
+    waitMs: n < 10 ? 22_000 : 300,
+  }));
+  const partitions = [365, 1, 0].map((backlog, partition) => ({ partition, backlog, owner: null, perSecond: 7 }));
+  const group = { at: 25_000, isRebalancing: false, workers: [], partitions };
+  const room = { ...history, group, spike: { startedAt: 0 } as SpikeStatus };
+  expect(backlogOf(room)).toBe(
+    'Lag: 366 records. The oldest order has waited 39 s. Most are in partition 0, and cannot move to another.',
+  );
+  expect(ordersWait(room)).toBe(true);
+  expect(effectOf(mark, history)).toMatch(/backlog 435 → 411, .* longest wait for a ticket 22 s → 32 s\.$/);
+});
+
+it('L10: shows a backlog that has returned after the peak had drained', () => {
+  const history = historyOf((n) => (n < 5 || n > 20 ? { backlog: 90 - n, oldestMs: 3000 } : {}));
+  expect(backlogOf({ ...history, group: null, spike: { startedAt: 0 } as SpikeStatus })).toMatch(/has waited 3 s\.$/);
 });
 
 it('says that the topic keeps the partitions that an experiment has added', () => {

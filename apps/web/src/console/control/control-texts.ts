@@ -1,6 +1,6 @@
 /** The sentences of the control room. Pure. */
 import type { Acks } from '@seatlog/view-contracts';
-import type { ControlMark, ControlRoom, LostOrder, SpikeSecond, TicketSecond } from '@seatlog/contracts';
+import type { ControlMark, ControlRoom, LostOrder, SpikeSecond, TicketSecond, WorkerGroup } from '@seatlog/contracts';
 import { countOf, formatDuration, formatMoney, formatNumber } from '../../page/formats.ts';
 
 /** The heading tells what a kill has lost until it is this old. */
@@ -8,6 +8,8 @@ const VERDICT_MS = 30_000;
 const ALARM_MS = 10_000;
 /** While no order waits longer than this, the backlog is only the work in progress. */
 const SHORT_WAIT_MS = 1000;
+/** A partition with this share of the lag is named. */
+const LOPSIDED_SHARE = 0.75;
 /** A kill fails requests until the election has ended, and the hold before it does too. */
 const FAULT_REACH_MS = { before: 3500, after: 10_000 };
 /** Rates are the mean of this many seconds, in the heading and in the chart, because workers confirm in batches. */
@@ -34,7 +36,7 @@ const recentMean = (values: readonly number[]): string =>
 export const recentFailures = ({ at, seconds }: Pick<ControlRoom, 'at' | 'seconds'>): number =>
   sum(seconds.filter((second) => second.at > at - ALARM_MS).map(failuresOf));
 
-const isQueueing = ({ backlog, waitMs }: TicketSecond): boolean => backlog > 0 && (waitMs ?? Infinity) > SHORT_WAIT_MS;
+const isQueueing = ({ oldestMs }: TicketSecond): boolean => oldestMs > SHORT_WAIT_MS;
 
 /** A single second without a ticket can lie between two batches. */
 export function ordersWait({ at, tickets }: Pick<ControlRoom, 'at' | 'tickets'>): boolean {
@@ -42,22 +44,33 @@ export function ordersWait({ at, tickets }: Pick<ControlRoom, 'at' | 'tickets'>)
   return latest.length === 2 && latest.every(isQueueing);
 }
 
-/**
- * The peak backlog of the latest spike, and the time that it took to drain. It has no figure until then, because these counts
- * are some seconds older than that in the picture of the partitions.
- */
-export function backlogOf({ spike, tickets }: Pick<ControlRoom, 'spike' | 'tickets'>): string {
+/** What waits at the moment. Once nothing does, the peak backlog of the latest spike, and the time that it took to drain. */
+export function backlogOf({ spike, tickets, group }: Pick<ControlRoom, 'spike' | 'tickets' | 'group'>): string {
   if (spike === null) return 'Set a work per seat and start a spike to see what partitions and workers do.';
   const own = tickets.filter(({ at }) => at > spike.startedAt);
+  const latest = own.at(-1);
+  if (latest !== undefined && isQueueing(latest)) return currentBacklog(latest, group);
   const orders = Math.max(0, ...own.map(({ backlog }) => backlog));
   const [peak, ...later] = own.slice(own.findIndex(({ backlog }) => backlog === orders));
   if (peak === undefined || orders === 0) return 'No backlog so far.';
   const text = `Peak backlog: ${countOf(orders, 'order')}.`;
-  const drained = [peak, ...later].find((second) => !isQueueing(second));
-  if (drained === peak && later.length > 0) return `${text} They were the work in progress.`;
-  if (drained !== undefined && drained !== peak)
-    return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
-  return 'Orders are waiting for the workers.';
+  // A sudden backlog is still young at its peak.
+  const [next] = later;
+  if (!isQueueing(peak) && (next === undefined || !isQueueing(next)))
+    return next === undefined ? text : `${text} They were the work in progress.`;
+  const drained = later.find((second) => !isQueueing(second)) ?? peak;
+  return `${text} It took ${formatDuration(drained.at - peak.at)} to drain.`;
+}
+
+/** The count is the lag, as in the picture of the partitions. */
+function currentBacklog({ oldestMs }: TicketSecond, group: WorkerGroup | null): string {
+  const age = `The oldest order has waited ${formatDuration(oldestMs)}.`;
+  const [fullest, ...others] = group?.partitions.toSorted((one, other) => other.backlog - one.backlog) ?? [];
+  if (fullest === undefined) return `The lag is not known. ${age}`;
+  const lag = fullest.backlog + sum(others.map(({ backlog }) => backlog));
+  const isLopsided = fullest.backlog > LOPSIDED_SHARE * lag && others.some(({ perSecond }) => perSecond > 0);
+  const lesson = isLopsided ? ` Most are in partition ${fullest.partition}, and cannot move to another.` : '';
+  return `Lag: ${countOf(lag, 'record')}. ${age}${lesson}`;
 }
 
 /** The failed requests of the seconds around a kill. */

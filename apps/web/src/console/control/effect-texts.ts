@@ -39,6 +39,7 @@ const FAILURES: Figure = ['failed requests', ({ seconds }) => formatNumber(sum(s
 const OF_SETTING: readonly Figure[] = [
   ['accepted/s', ({ seconds }) => rate(seconds.map(({ accepted }) => accepted))],
   ['confirmed/s', ({ tickets }) => rate(tickets.map(({ confirmed }) => confirmed))],
+  ['backlog', ({ tickets }) => rate(tickets.map(({ backlog }) => backlog))],
   [
     'response',
     ({ seconds }) =>
@@ -48,10 +49,11 @@ const OF_SETTING: readonly Figure[] = [
       ),
   ],
   [
-    'wait for a ticket',
+    // The confirmed orders alone would hide a backlog that stays in one partition.
+    'longest wait for a ticket',
     ({ tickets }) =>
       time(
-        tickets.map(({ waitMs }) => waitMs),
+        tickets.map(({ waitMs, oldestMs }) => Math.max(waitMs ?? 0, oldestMs) || waitMs),
         0.5,
       ),
   ],

@@ -14,6 +14,7 @@ const TICK_SECONDS = [10, 20, 30, 60, 120, 150];
 const LEFT = 48;
 const RIGHT = 10;
 const TOP = 7;
+const AXIS_HEIGHT = 34;
 const BADGE = 9;
 
 export type Point = readonly [at: number, value: number];
@@ -76,14 +77,12 @@ export function LaneCharts({ lanes, from, to, end, marks = [] }: LaneChartsProps
       onPointerMove={({ clientX, currentTarget }) => setPointer(clientX - currentTarget.getBoundingClientRect().left)}
       onPointerLeave={() => setPointer(null)}
     >
-      {lanes.map((lane) => (
-        <LaneChart key={lane.title} lane={lane} axis={axis} />
-      ))}
-      <svg width="100%" height="40" aria-hidden="true">
+      {/* Above the lanes, because the last ones are out of view on a laptop. */}
+      <svg width="100%" height={AXIS_HEIGHT} aria-hidden="true">
         {ticks
           .filter((at) => x(at) < width - 52)
           .map((at) => (
-            <text key={at} x={x(at)} y="36" text-anchor="middle">
+            <text key={at} x={x(at)} y="11" text-anchor="middle">
               {formatTime(at)}
             </text>
           ))}
@@ -91,14 +90,17 @@ export function LaneCharts({ lanes, from, to, end, marks = [] }: LaneChartsProps
           badge = Math.max(x(at), badge + 2 * BADGE);
           return (
             <g key={id} class={styles['badge']} data-type={type}>
-              <circle cx={badge} cy={BADGE} r={BADGE} />
-              <text x={badge} y={BADGE + 4} text-anchor="middle">
+              <circle cx={badge} cy={AXIS_HEIGHT - BADGE} r={BADGE} />
+              <text x={badge} y={AXIS_HEIGHT - BADGE + 4} text-anchor="middle">
                 {id}
               </text>
             </g>
           );
         })}
       </svg>
+      {lanes.map((lane) => (
+        <LaneChart key={lane.title} lane={lane} axis={axis} />
+      ))}
     </div>
   );
 }

@@ -66,7 +66,10 @@ function lanesOf(room: ControlRoom): readonly Lane[] {
     title: 'Wait for a ticket',
     height: 64,
     unit: 'duration',
-    series: [{ name: 'longest, from accepted to confirmed', colour: 'price-2', points: pointsOf(tickets, 'waitMs') }],
+    series: [
+      { name: 'oldest unconfirmed order', colour: 'price-4', points: pointsOf(tickets, 'oldestMs') },
+      { name: 'slowest confirmed order', colour: 'price-2', points: pointsOf(tickets, 'waitMs') },
+    ],
   };
   const response: Lane = {
     title: 'Response time',
