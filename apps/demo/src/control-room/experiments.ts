@@ -184,12 +184,12 @@ export function hasCaughtUp(
   return group !== null && group.at > since && sum(group.partitions.map(({ backlog }) => backlog)) < rate / 3;
 }
 
-/** Returns whether the latest two seconds are after `since`, and the shop has accepted orders in both without a failure. */
+/** Returns whether the latest two seconds are after `since`, and the shop has accepted most orders of both. */
 export function isAccepting({ seconds }: Pick<StagedSale, 'seconds'>, since: number, rate: number): boolean {
   const latest = seconds.slice(-2).filter(({ at }) => at > since);
   return (
     latest.length === 2 &&
-    latest.every(({ accepted, failures }) => accepted >= rate / 4 && sum(Object.values(failures)) === 0)
+    latest.every(({ accepted, failures }) => accepted >= rate / 4 && accepted > sum(Object.values(failures)))
   );
 }
 
