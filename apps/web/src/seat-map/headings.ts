@@ -85,15 +85,13 @@ export function placeHeadings(
       const fits = ({ bounds }: Heading) => (section.heading === null ? isFree(bounds) : isClear(bounds));
       let heading: Heading | undefined;
       for (const wording of wordings) heading ??= optionsOf(wording).find(fits);
-      if (
-        heading === undefined &&
-        section.heading === null &&
-        wordings.length > 0 &&
-        scale * SEAT_PITCH < MAX_COVERED_PITCH
-      ) {
-        const onSeats = headingOnSeats(layout, section, scale);
-        heading = headingsInAisles(layout, section, scale).find(fits);
-        if (onSeats !== undefined && isClear(onSeats.bounds)) heading ??= onSeats;
+      if (section.heading === null && wordings.length > 0 && scale * SEAT_PITCH < MAX_COVERED_PITCH) {
+        const [inFront, behind] = headingsInAisles(layout, section, scale).map((one) => (fits(one) ? one : undefined));
+        // A bare name behind its section would seem to belong to the next one.
+        if (heading?.price === '' && heading.turn === 0) heading = inFront ?? heading;
+        heading ??= inFront ?? behind;
+        const onSeats = heading === undefined ? headingOnSeats(layout, section, scale) : undefined;
+        if (onSeats !== undefined && isClear(onSeats.bounds)) heading = onSeats;
       }
       if (heading !== undefined) taken.push(heading.bounds);
       const { bounds, label: name } = section;
