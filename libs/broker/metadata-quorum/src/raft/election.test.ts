@@ -34,7 +34,7 @@ describe('a voter without a leader', () => {
 
   it('F26: persists its epoch and its own vote before it requests votes', ({ harness }) => {
     harness.startElection();
-    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 0, true);
+    for (const { requestId } of harness.sent('vote')) harness.respondToVote(requestId, 0, true);
     expect(types(harness)).toEqual(['persist-state', 'send', 'send']);
     expect(harness.ofType('persist-state')[0]?.state).toEqual({ leaderId: -1, leaderEpoch: 1, votedId: 1 });
     expect(preVotes(harness)).toEqual([
@@ -71,7 +71,7 @@ describe('a voter without a leader', () => {
   it('F26, F23: ignores votes of an earlier epoch and responses to an earlier run of its process', ({ harness }) => {
     harness.startElection();
     expect(harness.sent('vote').every(({ requestId }) => requestId >= 7 * 2 ** 20)).toBe(true);
-    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 0, true);
+    for (const { requestId } of harness.sent('vote')) harness.respondToVote(requestId, 0, true);
     const [toSecond] = harness.sent('vote');
     harness.respondToVote(toSecond?.requestId ?? -1, 0, true);
     expect(harness.role).toBe('candidate');
@@ -82,8 +82,23 @@ describe('a voter without a leader', () => {
 
   it('counts a pre-vote of a voter that lost its leader, and does not follow that leader', ({ harness }) => {
     harness.startElection();
-    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 0, true, 3);
+    for (const { requestId } of harness.sent('vote')) harness.respondToVote(requestId, 0, true, 3);
     expect(harness.role).toBe('candidate');
+  });
+
+  it.for([
+    ['rejects it', 'unattached'],
+    ['is down', 'candidate'],
+    ['is silent', 'candidate'],
+  ])('F24: with an empty log and a majority, waits for the third voter, which %s', ([third, role], { harness }) => {
+    harness.startElection();
+    const [second, last] = harness.sent('vote').map(({ requestId }) => requestId);
+    harness.respondToVote(second!, 0, true);
+    expect(harness.role).toBe('prospective');
+    if (third === 'rejects it') harness.respondToVote(last!, 0, false);
+    else if (third === 'is down') harness.step({ type: 'request-failed', requestId: last!, closed: true });
+    else harness.advanceUntil('persist-state');
+    expect(harness.role).toBe(role);
   });
 
   it('follows the leader in a rejection', ({ harness }) => {
@@ -128,14 +143,15 @@ describe('a voter without a leader', () => {
     expect(harness.replica.nextDueAtMs).toBe(harness.now + 100);
   });
 
-  it('waits for a silent voter even if another one rejects the request', ({ harness }) => {
+  it('waits for a silent voter even if another one rejects the request', () => {
+    const harness = new ReplicaHarness({ log: MemoryQuorumLog.of([1]) });
     harness.startElection();
     const [toSecond, toThird] = harness.sent('vote');
-    harness.respondToVote(toSecond?.requestId ?? -1, 0, false);
+    harness.respondToVote(toSecond?.requestId ?? -1, 1, false);
     harness.step({ type: 'request-failed', requestId: toThird?.requestId ?? -1 });
     expect(harness.role).toBe('prospective');
     harness.advance(20);
-    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 0, true);
+    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 1, true);
     expect(harness.role).toBe('candidate');
   });
 

@@ -1,6 +1,9 @@
 /**
  * One election in which this voter is the candidate: requests votes and counts them. With `preVote`, it only asks the
  * voters whether they would vote for it (KIP-996).
+ *
+ * Two voters with empty disks are a majority, and would replace the metadata of the third (F24). A voter with an empty
+ * log therefore waits for the pre-votes of all voters that it can reach, and gives up if one rejects it.
  */
 import { voteRequest } from './quorum-requests.ts';
 import { endOf } from './log-position.ts';
@@ -14,6 +17,7 @@ export class Election<Batch extends LogBatch> {
   readonly #granted: Set<number>;
   readonly #rejected = new Set<number>();
   readonly #deadlineMs: number;
+  readonly #needsAllVoters: boolean;
   #isWithdrawn = false;
 
   constructor(context: QuorumContext<Batch>, epoch: number, preVote: boolean, timeoutMultiplier: number) {
@@ -21,6 +25,7 @@ export class Election<Batch extends LogBatch> {
     this.#granted = new Set([context.nodeId]);
     this.#deadlineMs = context.monotonic + timeoutMultiplier * context.electionTimeoutMs();
     const position = endOf(context.log);
+    this.#needsAllVoters = preVote && position.offset === 0;
     const { requestTimeoutMs } = context.settings.timing;
     this.#requests = new VoterRequests(context, context.otherVoterIds, requestTimeoutMs, (voterId) =>
       voteRequest(context.settings, voterId, epoch, position, preVote),
@@ -30,11 +35,18 @@ export class Election<Batch extends LogBatch> {
   get result(): 'open' | 'won' | 'lost' {
     const { majority, voterIds, monotonic } = this.#context;
     if (this.#isWithdrawn) return 'lost';
-    if (this.#granted.size >= majority) return 'won';
+    if (this.#needsAllVoters && this.#rejected.size > 0) return 'lost';
+    if (this.#granted.size >= majority) return this.#awaitsVoters ? 'open' : 'won';
     // Unreachable voters may still be starting, so count them out only after a voter has rejected the request.
     const unreachable = this.#rejected.size > 0 ? this.#requests.countUnreachable(1) : 0;
     const canWin = voterIds.length - this.#rejected.size - unreachable >= majority;
     return canWin && monotonic < this.#deadlineMs ? 'open' : 'lost';
+  }
+
+  get #awaitsVoters(): boolean {
+    const { voterIds, monotonic } = this.#context;
+    const isAnyOpen = this.#granted.size + this.#requests.countUnreachable(1) < voterIds.length;
+    return this.#needsAllVoters && isAnyOpen && monotonic < this.#deadlineMs;
   }
 
   get grantingVoters(): readonly number[] {

@@ -79,7 +79,7 @@ describe('the high watermark of a leader', () => {
   it('needs three of five voters', () => {
     const harness = new ReplicaHarness({ voters: [1, 2, 3, 4, 5] });
     harness.startElection();
-    for (const to of [2, 3]) {
+    for (const to of [2, 3, 4, 5]) {
       const role = harness.replica.description.role;
       harness.respondToVote(idOfVote(harness, to), 0, true);
       expect(role).toBe('prospective');

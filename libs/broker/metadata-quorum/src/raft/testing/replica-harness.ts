@@ -251,10 +251,11 @@ export class ReplicaHarness {
     this.advanceUntil('send');
   }
 
-  /** Grants the pre-vote and the vote as voter 2. */
+  /** Grants the necessary pre-votes, and the vote as voter 2. */
   winElection(): void {
-    const preVote = this.sent('vote').find(({ to }) => to === 2);
-    this.respondToVote(preVote?.requestId ?? -1, this.replica.leaderAndEpoch.epoch, true);
+    for (const { requestId } of this.sent('vote')) {
+      if (this.role === 'prospective') this.respondToVote(requestId, this.replica.leaderAndEpoch.epoch, true);
+    }
     const vote = this.sent('vote').find(({ to }) => to === 2);
     this.respondToVote(vote?.requestId ?? -1, this.replica.leaderAndEpoch.epoch, true);
   }
