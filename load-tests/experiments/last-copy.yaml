@@ -1,7 +1,7 @@
 # "All" means the in-sync replicas, and they can shrink to the leader alone. With min ISR 1, acks=all then acknowledges
 # records that exist on one disk, and are lost with it. With min ISR 2, the leader rejects new records instead, and the
-# last follower that left the ISR can take over (KIP-966). Forbidding unclean elections loses more here, because the
-# partition waits for its last leader, which returns with an empty disk.
+# last follower that left the ISR can take over (KIP-966). Without unclean elections, the partition waits for its last
+# leader, which may have more. It returns with an empty disk, so the follower with the longest log leads.
 question: Is acks=all safe with Kafka's default of min ISR 1?
 min-isr: [1, 2]
 topic:
