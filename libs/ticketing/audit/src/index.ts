@@ -2,7 +2,6 @@
 export { audit, type AuditReport, countViolations } from './audit.ts';
 export { auditShop } from './audit-shop.ts';
 export { checkAcceptance } from './checks/acceptance.ts';
-export { repairedLosses } from './checks/lost-orders.ts';
 export { judgePayment } from './checks/money.ts';
 export { checkRedis } from './checks/redis.ts';
 export { collectFacts } from './collect/collect-facts.ts';

@@ -17,7 +17,7 @@ export function checkLostOrders(facts: AuditFacts): readonly Violation[] {
 }
 
 /** The orders of the journal that a worker has rejected after a known loss. `checkAcceptance` finds the other lost ones. */
-export function repairedLosses(facts: AuditFacts): readonly Violation[] {
+function repairedLosses(facts: AuditFacts): readonly Violation[] {
   if (!lacksRecords(facts)) return [];
   const ofJournal = (facts.journal ?? []).flatMap((entry) =>
     entry.request === 'reserve' && entry.outcome.type === 'accepted' ? { ...entry, ...entry.outcome } : [],
