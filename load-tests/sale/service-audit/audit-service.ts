@@ -85,7 +85,7 @@ function limitsOf({ started, readBooks, resultsTopic }: Service): Findings {
   return {
     unchecked: [
       readBooks !== null &&
-        'requests that the provider has refused, such as a second capture of one payment. They move no money',
+        'a record that the consumer of the payments reads twice, and requests that the provider has refused, such as a second capture of one payment',
       resultsTopic !== undefined &&
         `the sequence of the records in ${resultsTopic}, and anything in them but the order and its status`,
       `what the database holds, ${consumers}, a crash at any other moment, and a key that is reused for another order. The test sees an order only through status()`,
