@@ -48,7 +48,11 @@ async function serviceWith(...values: string[]) {
 it.each<[string, string[], RegExp[]]>([
   ['sound', [`${ann} CONFIRMED`, `${bob} CONFIRMED`, `${bob} CANCELLED`, `${ann} CONFIRMED`], []],
   ['silent', [], [/^2 orders had a decision that was not published .* order ann for seat 1 is confirmed/]],
-  ['silent on a compensation', [`${ann} CONFIRMED`, `${bob} CONFIRMED`], [/^1 order .* order bob for seat 2 is cancelled/]],
+  [
+    'silent on a compensation',
+    [`${ann} CONFIRMED`, `${bob} CONFIRMED`],
+    [/^1 order .* order bob for seat 2 is cancelled/],
+  ],
   [
     'wrong',
     [`${ann} CONFIRMED`, `${bob} CANCELLED`, `${ann} REJECTED`],
