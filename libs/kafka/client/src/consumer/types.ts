@@ -123,8 +123,8 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly heartbeatIntervalMs?: number;
   /**
    * A TCP port on which this process listens for as long as it runs, such as that of its health checks. A Seatlog broker
-   * watches it, and removes this member as soon as the process has ended without `close()`. Apache Kafka ignores it.
-   * Only for the classic protocol. Default 0, which means none.
+   * watches it, and removes this member as soon as the process has ended without `close()`, or its machine is gone.
+   * Apache Kafka ignores it. Only for the classic protocol. Default 0, which means none.
    */
   readonly livenessPort?: number;
   /**
@@ -165,7 +165,7 @@ export interface ConsumerOptions<T extends string | AnyTopic = string> {
   readonly fetchMinBytes?: number;
   /**
    * Maximum time that the broker waits for `fetchMinBytes`, in milliseconds. Default 500. If neither option is set, a
-   * fetch at the end of its partitions waits up to ten seconds, or five with several brokers. It still returns as soon as a
+   * fetch at the end of its partitions waits up to ten seconds, or 1.5 with several brokers. It still returns as soon as a
    * record arrives.
    */
   readonly fetchMaxWaitMs?: number;

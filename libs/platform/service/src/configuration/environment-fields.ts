@@ -88,7 +88,7 @@ export function toConsumerOptions(configuration: {
     HTTP_PORT: livenessPort,
   } = configuration;
   // After a crash, a twin learns from its next heartbeat that it must take over.
-  const takeover = { livenessPort, heartbeatIntervalMs: 1000 };
+  const takeover = { livenessPort, heartbeatIntervalMs: 500 };
   return { groupId, sessionTimeoutMs, ...takeover, ...(groupInstanceId === undefined ? {} : { groupInstanceId }) };
 }
 

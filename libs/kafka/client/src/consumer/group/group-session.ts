@@ -227,7 +227,7 @@ export class GroupSession extends MemberSession {
     if (this.#isHeartbeatInFlight) return;
     this.#isHeartbeatInFlight = true;
     const { memberId, generation } = this.member;
-    const { groupInstanceId, livenessPort, sessionTimeoutMs } = this.settings;
+    const { groupInstanceId, livenessPort, heartbeatIntervalMs, sessionTimeoutMs } = this.settings;
     try {
       const connection = await this.coordinator.connection(this.purpose);
       const { errorCode } = await connection.request(
@@ -236,7 +236,7 @@ export class GroupSession extends MemberSession {
           groupId: this.groupId,
           generationId: generation,
           memberId,
-          livenessPort,
+          ...(livenessPort === 0 ? {} : { livenessPort, heartbeatIntervalMs }),
           ...(version >= 3 ? { groupInstanceId } : {}),
         }),
         { timeoutMs: sessionTimeoutMs },
@@ -265,7 +265,7 @@ export class GroupSession extends MemberSession {
     const { groupInstanceId, livenessPort } = this.settings;
     if (groupInstanceId === null || livenessPort === 0) return this.listener.onLeft();
     const request = { groupId: this.groupId, generationId: -1, memberId: this.member.memberId };
-    // Every response is final: the request has no valid generation, and a new coordinator has not seen the port.
+    // Every response is final. If the coordinator has changed, the new one removes the member, which costs a rebalance.
     const sent = this.#sendLast(async (connection, options) => {
       await connection.request(apis.heartbeat, request, options);
       return { errorCode: ErrorCode.NONE };
