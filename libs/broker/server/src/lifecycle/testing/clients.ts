@@ -12,12 +12,14 @@ import type { SeededRandom } from '@seatlog/runtime/testing';
 import { type ClientProcess, spawnClient } from '../../transactions/testing/client-process.ts';
 import type { TransactionCluster } from '../../transactions/testing/transaction-cluster.ts';
 import type { ClusterChecker } from './cluster-checker.ts';
+import { listenForWatches } from './liveness-port.ts';
 import type { PartitionChecker } from './partition-checker.ts';
 import { PARTITIONS, pick, type Profile, TOPIC } from './profile.ts';
 
 export const GROUP = 'readers';
 const LIMITS = { deliveryTimeoutMs: 6000, maxBlockMs: 2000 };
 const REJOIN_MS = 500;
+const FIRST_LIVENESS_PORT = 7000;
 /** The number of keys in a compacted topic. */
 const KEYS = 12;
 
@@ -42,7 +44,8 @@ export class Clients {
   readonly #readValues = new Set<string>();
   readonly #hasKeys: boolean;
   readonly #groupProtocol: 'classic' | 'consumer';
-  readonly #members = new Map<Consumer, ClientProcess>();
+  readonly #members = new Map<Consumer, { readonly process: ClientProcess; readonly closePort: () => void }>();
+  #nextLivenessPort = FIRST_LIVENESS_PORT;
   #sent = 0;
 
   constructor(
@@ -91,10 +94,14 @@ export class Clients {
   replaceMember(): void {
     const [oldest] = this.#members;
     if (oldest === undefined) return;
-    const [member, process] = oldest;
+    const [member, { process, closePort }] = oldest;
     this.#members.delete(member);
-    if (this.#random.oneIn(2)) process.kill();
-    else member.close().catch((error: unknown) => this.#trace(`a member that leaves gets ${String(error)}`));
+    if (this.#random.oneIn(2)) {
+      process.kill();
+      closePort();
+      // Without this, the connections stay open, as if the member hung.
+      if (this.#random.oneIn(2)) process.disconnect();
+    } else member.close().catch((error: unknown) => this.#trace(`a member that leaves gets ${String(error)}`));
     this.#addMember();
   }
 
@@ -150,14 +157,21 @@ export class Clients {
   #addMember(): void {
     const process = spawnClient(this.#cluster, this.#random, 'member');
     const groupProtocol = this.#groupProtocol;
+    const livenessPort = this.#nextLivenessPort++;
+    const closePort = listenForWatches(this.#cluster.network, livenessPort);
     const member = process.client.consumer({
       groupId: GROUP,
       topics: [TOPIC],
       groupProtocol,
       isolationLevel: pick(this.#random, ['read_committed', 'read_uncommitted'] as const),
-      ...(groupProtocol === 'classic' && { sessionTimeoutMs: 2000, heartbeatIntervalMs: 300, maxPollIntervalMs: 5000 }),
+      ...(groupProtocol === 'classic' && {
+        sessionTimeoutMs: 2000,
+        heartbeatIntervalMs: 300,
+        maxPollIntervalMs: 5000,
+        livenessPort,
+      }),
     });
-    this.#members.set(member, process);
+    this.#members.set(member, { process, closePort });
     member
       .run({
         handler: ({ partition, offset, value: bytes }) => {

@@ -17,6 +17,7 @@ import { CRASH_MESSAGE } from '../../controller/active-controller-service.ts';
 import type { RunningNode } from '../../node-options.ts';
 import type { ReadablePartition } from '../../replicas/readable-partition.ts';
 import type { MemoryCluster } from '../../testing/memory-cluster.ts';
+import { FenceChecker } from './fence-checker.ts';
 import { describe, type ObservedBrokers, PartitionChecker } from './partition-checker.ts';
 import type { Profile } from './profile.ts';
 import { QuorumChecker } from './quorum-checker.ts';
@@ -33,6 +34,7 @@ export class ClusterChecker implements ObservedBrokers {
   readonly stopping = new Set<RunningNode | null>();
   readonly networkFaults = new Set<'reset' | 'cut'>();
   readonly quorum: QuorumChecker;
+  readonly fences: FenceChecker;
   checks = 0;
   /** The latest image that any node has committed. */
   image: MetadataImage = emptyImage;
@@ -48,6 +50,7 @@ export class ClusterChecker implements ObservedBrokers {
     this.#cluster = cluster;
     this.#trace = trace;
     this.quorum = new QuorumChecker(cluster);
+    this.fences = new FenceChecker(cluster);
   }
 
   get isAnyStarting(): boolean {
@@ -100,6 +103,8 @@ export class ClusterChecker implements ObservedBrokers {
   forget(id: number): void {
     for (const partition of this.partitions.values()) this.attempt(() => partition.onBrokerEnd(id));
     this.#observed.delete(id);
+    const broker = this.image.brokers.get(id);
+    if (broker !== undefined) this.fences.onDeath(id, broker.epoch);
   }
 
   /**

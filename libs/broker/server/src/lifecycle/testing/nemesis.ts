@@ -13,6 +13,8 @@ const TIMEOUT_MS = 1000;
 const MAX_STALL_MS = 1000;
 const MAX_LEADERSHIP_MS = 400;
 const MAX_RESET_INTERVAL_MS = 700;
+/** A machine that is away for longer may be found to be unreachable. */
+const KEEP_ALIVE_TIMEOUT_MS = 1000;
 
 export class Nemesis {
   readonly corruption: Corruption;
@@ -55,6 +57,29 @@ export class Nemesis {
     const durationMs = random.below(random.oneIn(4) ? 200 : this.#profile.maxFaultMs);
     this.#trace(`FAULT ${fault} at ${victim.node.id} for ${durationMs} ms`);
     this.#actions(victim, durationMs)[fault]();
+  }
+
+  crash(id: number, downMs: number): void {
+    for (const machine of this.#machines) if (machine.node.id === id) this.#kill(machine, 'process', downMs);
+  }
+
+  isolate(id: number, durationMs: number): void {
+    const { cuts, nodes } = this.#cluster;
+    this.#checker.networkFaults.add('cut');
+    cuts.isolate(
+      id,
+      nodes.map((node) => node.id),
+    );
+    this.#repairAfter(durationMs, () => cuts.heal());
+  }
+
+  /** Together with another fault, that can look exactly like a crash. */
+  restartProxies(ids: readonly number[], durationMs: number): void {
+    const { cuts } = this.#cluster;
+    this.#checker.networkFaults.add('reset').add('cut');
+    for (const id of ids) cuts.refusing.add(id);
+    cuts.reset((_from, to) => ids.includes(to));
+    this.#repairAfter(durationMs, () => cuts.refusing.clear());
   }
 
   /** Prefers the nodes whose failure changes most: leaders, the controller, and those that start or stop. */
@@ -105,6 +130,12 @@ export class Nemesis {
       cut: () => this.#cut(id, [pick(this.#random, others)], durationMs),
       isolate: () => this.#cut(id, others, durationMs),
       reset: () => this.#reset(id, durationMs),
+      'lose-machine': () => {
+        // The others see no connection close until the machine is back.
+        this.isolate(id, KEEP_ALIVE_TIMEOUT_MS + durationMs);
+        this.#kill(victim, 'power', KEEP_ALIVE_TIMEOUT_MS + durationMs);
+      },
+      'restart-proxy': () => this.restartProxies([id], durationMs),
       'slow-disk': () => {
         victim.slowness = 2 + this.#random.below(20);
         this.#repairAfter(durationMs, () => (victim.slowness = 1));

@@ -22,6 +22,8 @@ const FAULTS = [
   'cut',
   'isolate',
   'reset',
+  'lose-machine',
+  'restart-proxy',
   'slow-disk',
   'full-disk',
   'disk-error',
@@ -66,6 +68,8 @@ export interface Profile {
 
 /** The fetches of the metadata log, which share their API with those of followers. */
 export const METADATA_FETCH = 'metadata fetch';
+/** A session that outlasts the detection of a lost machine. Most seeds have shorter ones, which expire more often. */
+export const LONG_SESSION_MS = 3500;
 const COMBINED_VOTERS = [
   [1, 2, 3],
   [2, 3, 10],
@@ -134,7 +138,7 @@ export function drawProfile(random: SeededRandom): Profile {
 
 function drawTimeouts(random: SeededRandom): Record<string, number> {
   return {
-    'broker.session.timeout.ms': 700 + random.below(1000),
+    'broker.session.timeout.ms': (random.oneIn(8) ? LONG_SESSION_MS : 700) + random.below(1000),
     'controller.quorum.election.timeout.ms': 300,
     'controller.quorum.election.backoff.max.ms': 300,
     'controller.quorum.fetch.timeout.ms': 700,

@@ -23,6 +23,7 @@ import { PeerNetwork } from './peer-network.ts';
 import { Probes } from './probes.ts';
 import { drawProfile, PARTITIONS, pick, type Profile, TOPIC } from './profile.ts';
 import { withChecks } from './request-checks.ts';
+import { SingleFaults } from './single-faults.ts';
 
 const FAULTS_PER_SEED = 20;
 const PROBES_PER_FAULT = 3;
@@ -73,6 +74,9 @@ export async function simulate(options: SeedOptions): Promise<SeedResult> {
     network.isFaulty = false;
     clients.isWriting = false;
     await converge(cluster, checker, nemesis, clients, probes);
+    if (checker.errors.length > 0) return;
+    await new SingleFaults(cluster, nemesis, profile, random, run.trace).injectOne();
+    checker.fences.verify();
   });
   return { ...result, events: checker.checks, acknowledged: clients.acknowledged };
 }

@@ -11,6 +11,8 @@ export interface ClientProcess {
   sleep(milliseconds: number): Promise<void>;
   /** Nothing of the client runs afterwards, and it sends nothing. */
   kill(): void;
+  /** Closes the connections, as the kernel does for a process that has ended. */
+  disconnect(): void;
 }
 
 /** Starts a real client with the virtual time and the network of the cluster. */
@@ -22,6 +24,7 @@ export function spawnClient(
 ): ClientProcess {
   const { clock, turns, network } = cluster;
   let isAlive = true;
+  const links: { destroy(): void }[] = [];
   const whileAlive =
     <Arguments extends unknown[]>(action: (...values: Arguments) => void) =>
     (...values: Arguments) => {
@@ -43,6 +46,7 @@ export function spawnClient(
       connector: {
         open: (host, port, events) => {
           const link = network.open(host, port, events);
+          links.push(link);
           return { pendingBytes: 0, write: whileAlive((parts) => link.write(parts)), destroy: () => link.destroy() };
         },
       },
@@ -61,6 +65,9 @@ export function spawnClient(
       ),
     kill: () => {
       isAlive = false;
+    },
+    disconnect: () => {
+      for (const link of links) link.destroy();
     },
   };
 }

@@ -55,7 +55,11 @@ describe('a member of a classic group', () => {
   });
 
   it('F76: names its liveness port in each heartbeat, except in the last one of a static member', async () => {
-    const { cluster, consumer, start, after, mockTime } = setUp({ groupInstanceId: 'i', livenessPort: 8080, heartbeatIntervalMs: 2000 });
+    const { cluster, consumer, start, after, mockTime } = setUp({
+      groupInstanceId: 'i',
+      livenessPort: 8080,
+      heartbeatIntervalMs: 2000,
+    });
     void start();
     await after(3500);
     await mockTime.until(consumer.close());
