@@ -1,116 +1,29 @@
-/** The audit of the sale, from the console, and ghost buyers for a test event. */
-import { useSignal } from '@preact/signals';
-import type { Audit, GhostBuyers, GhostCrowd, SeatingPlan } from '@seatlog/contracts';
+/** The bar at the bottom of a shop that links to its console. The buyers of other shops do not load its contents. */
+import { signal } from '@preact/signals';
+import type { SeatingPlan } from '@seatlog/contracts';
 import { useEffect } from 'preact/hooks';
-import { Icon } from '../theme/icon.tsx';
-import { formatNumber } from '../page/formats.ts';
 import styles from './ghost-bar.module.css';
-import { pause, sendRequest } from '../page/http.ts';
-import { usePolled } from '../page/use-polled.ts';
+import type { GhostControls } from './ghost-controls.tsx';
 import { settings } from './settings.ts';
-import { shopTexts as texts } from './shop-texts.ts';
 
-const AUDIT_INTERVAL_MS = 5000;
-/** The ghost buyers stop by themselves after an hour. */
-const RATE_INTERVAL_MS = 60_000;
-const CROWD_INTERVAL_MS = 500;
-/** Orders a minute at each position of the slider. */
-const RATES = [0, 10, 30, 60, 120, 200, 300, 450, 600, 1200, 3000, 6000, 12_000];
+const controls = signal<typeof GhostControls | null>(null);
 
-export function GhostBar({ plan: { eventId, test: isTest = false } }: { readonly plan: SeatingPlan }) {
+/** Unlike `onDemand`, this leaves the bar empty after a failure, because a reload would interrupt a purchase. */
+async function loadControls(): Promise<void> {
+  try {
+    const { GhostControls: loaded } = await import('./ghost-controls.tsx');
+    controls.value = loaded;
+  } catch {
+    // The next page with this bar tries again.
+  }
+}
+
+export function GhostBar({ plan }: { readonly plan: SeatingPlan }) {
   const { consoleUrl = null } = settings.value ?? {};
-  if (consoleUrl === null) return null;
-  const stageUrl = (path: string) => `${consoleUrl}/api/stage/${path}?eventId=${eventId}`;
-  return (
-    <footer class={styles['bar']}>
-      {isTest ? <GhostRate url={stageUrl('ghosts')} crowdUrl={stageUrl('crowd')} /> : <span />}
-      <AuditStrip url={`${consoleUrl}/api/audit/${eventId}`} evidenceUrl={`${consoleUrl}/sale/audit`} />
-    </footer>
-  );
-}
-
-/** Hidden if the console cannot control ghost buyers. */
-function GhostRate({ url, crowdUrl }: { readonly url: string; readonly crowdUrl: string }) {
-  const rate = useSignal<number | null>(null);
-  const { value: ghosts } = usePolled<GhostBuyers>(url, RATE_INTERVAL_MS);
   useEffect(() => {
-    rate.value = ghosts?.perMinute ?? null;
-  }, [ghosts, rate]);
-  if (rate.value === null) return <span />;
-  const perMinute = rate.value;
-  return (
-    <div class={styles['ghosts']}>
-      <label class={styles['rate']}>
-        <b>{texts.ghosts}</b>
-        <input
-          type="range"
-          max={RATES.length - 1}
-          value={RATES.findLastIndex((value) => value <= perMinute)}
-          aria-valuetext={texts.perMinute(perMinute)}
-          onInput={({ currentTarget }) => (rate.value = RATES[Number(currentTarget.value)] ?? 0)}
-          onChange={() => void sendRequest(url, { method: 'PUT', body: { perMinute: rate.peek() } })}
-        />
-        <output>{texts.perMinute(perMinute)}</output>
-      </label>
-      {settings.value?.waitingRoom === true && <CrowdButton url={crowdUrl} />}
-    </div>
-  );
-}
-
-/** Sends enough ghost buyers to open the waiting room, and puts the visitor behind them. */
-function CrowdButton({ url }: { readonly url: string }) {
-  const isArriving = useSignal(false);
-  const send = async () => {
-    isArriving.value = true;
-    while (isArriving.peek()) {
-      const reply = await sendRequest<GhostCrowd>(url, { method: 'PUT' });
-      isArriving.value = reply.ok && !reply.value.hasArrived;
-      if (reply.ok && reply.value.hasArrived) await queueAtTheEnd(reply.value.eventId);
-      else await pause(CROWD_INTERVAL_MS);
-    }
-  };
-  return (
-    <button type="button" class="button small" disabled={isArriving} onClick={() => void send()}>
-      {isArriving.value ? texts.crowdArrives : texts.crowd}
-    </button>
-  );
-}
-
-/** The visitor was there before the crowd, and so has one of the first places (L16). */
-async function queueAtTheEnd(eventId: string): Promise<void> {
-  const place = `/waiting-room/${eventId}/place`;
-  await sendRequest(place, { method: 'DELETE' });
-  await sendRequest(`${place}/renewal`, { method: 'POST' });
-  location.assign(`/hall/${eventId}/queue`);
-}
-
-interface AuditStripProps {
-  readonly url: string;
-  /** Page with the evidence for each figure. */
-  readonly evidenceUrl: string;
-}
-
-function AuditStrip({ url, evidenceUrl }: AuditStripProps) {
-  const audit = usePolled<Audit>(url, AUDIT_INTERVAL_MS);
-  // An old result must not look like a current one.
-  if (audit.value === null || audit.failure !== null) return null;
-  const { oversold, lost, duplicated, missingRefunds, lostOrders = 0 } = audit.value;
-  const hasFailed = oversold + lost + duplicated + missingRefunds > 0;
-  const hasPassed = !hasFailed && lostOrders === 0;
-  return (
-    <ul class={styles['audit']} data-passed={hasPassed}>
-      <li>
-        <Icon name={hasPassed ? 'tick' : 'close'} />
-        {hasPassed ? texts.passed : hasFailed ? texts.failed : texts.lostOrders(lostOrders)}
-      </li>
-      {(['oversold', 'lost', 'duplicated', 'lateRefusals'] as const).map((name) => (
-        <li key={name}>
-          <a href={`${evidenceUrl}#${name}`}>
-            {texts.audit[name]} <b>{formatNumber(audit.value?.[name] ?? 0)}</b>
-          </a>
-          {name === 'lateRefusals' && texts.notCharged}
-        </li>
-      ))}
-    </ul>
-  );
+    if (consoleUrl !== null) void loadControls();
+  }, [consoleUrl]);
+  if (consoleUrl === null) return null;
+  const Controls = controls.value;
+  return <footer class={styles['bar']}>{Controls !== null && <Controls plan={plan} consoleUrl={consoleUrl} />}</footer>;
 }

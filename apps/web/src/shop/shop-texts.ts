@@ -1,6 +1,6 @@
-/** Texts of the header, the events, and the strip with ghost buyers and the audit. */
+/** Texts of the header and the events. */
 import type { SeatCounts } from '@seatlog/contracts';
-import { countOf, formatNumber } from '../page/formats.ts';
+import { formatNumber } from '../page/formats.ts';
 import { availabilityOf } from '../seat-map/availability.ts';
 
 export const shopTexts = {
@@ -25,14 +25,4 @@ export const shopTexts = {
   notFoundHint: 'The address may be incomplete.',
   eventNotFound: "This event doesn't exist, or it is no longer on sale.",
   toEvents: 'See all events',
-
-  ghosts: 'Ghost buyers',
-  perMinute: (count: number) => `${formatNumber(count)} a minute`,
-  crowd: 'Send a crowd',
-  crowdArrives: 'The crowd is arriving …',
-  passed: 'Audit passed',
-  failed: 'Audit failed',
-  lostOrders: (count: number) => `${countOf(count, 'accepted order')} lost`,
-  audit: { oversold: 'oversold', lost: 'skipped', duplicated: 'duplicated', lateRefusals: 'late refusals' },
-  notCharged: '(not charged)',
 };
