@@ -81,6 +81,15 @@ describe('a payment', { tags: 'chromium' }, () => {
     expect(await page.getByText('still held').count()).toBe(0);
   });
 
+  it('W28: goes on if the hold lasts longer on the server than on the page', async () => {
+    const { page, orders } = await holdSeat();
+    await page.route(/extension$/, (route) => route.abort());
+    await refuseOrders(page, 'RESERVATION_NOT_WRITTEN', '30');
+    await pay(page);
+    // Only the page's clock advances.
+    await expect.poll(() => page.clock.fastForward('00:30').then(() => orders.length), poll).toBeGreaterThan(10);
+  });
+
   it('W28: can be stopped during an outage', async () => {
     const { page, orders } = await holdSeat();
     await refuseOrders(page, 'OVERLOADED', '30');

@@ -35,6 +35,13 @@ export async function keepHeld(
   }
 }
 
+/** Asks the server whether a hold lasts beyond the page's timer, because a failed payment can extend it. */
+export async function hasBeenExtended({ token, timer }: Basket, holds: SeatHolds): Promise<boolean> {
+  const hold = token === undefined ? null : await readHold(holds, token);
+  if (hold !== null) timer.start(hold);
+  return hold !== null;
+}
+
 function needsExtension({ secondsLeft, totalSeconds, extensionsLeft }: HoldTimer): boolean {
   const [left, total] = [secondsLeft.peek() ?? 0, totalSeconds.peek()];
   // A very short hold must not use up its extensions at once.

@@ -14,7 +14,7 @@ import { eventOf } from '../tickets/ticket-refresh.ts';
 import { storeCard, storeTicket } from '../tickets/ticket-store.ts';
 import { forgetDetails, keepDetailsFor } from './contact-fields.tsx';
 import { setDoubt } from './doubt.tsx';
-import { keepHeld } from './hold-keeper.ts';
+import { hasBeenExtended, keepHeld } from './hold-keeper.ts';
 import { classifyFailure, hasEndedAttempt, isTrueEitherWay, provesUnpaid } from './payment-outcome.ts';
 import type { Payment } from './payment.ts';
 import {
@@ -81,7 +81,8 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   const retries = new AbortController();
   payment.retries = retries;
   const giveUpAt = Date.now() + MAX_UNHELD_MS;
-  const isHeld = (): boolean => (basket.timer.secondsLeft.peek() ?? giveUpAt - Date.now()) > 0;
+  const isHeld = async (): Promise<boolean> =>
+    (basket.timer.secondsLeft.peek() ?? giveUpAt - Date.now()) > 0 || hasBeenExtended(basket, holds);
   basket.lock();
   void keepHeld(basket, holds, payment.state, retries.signal);
   try {
@@ -94,7 +95,8 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
       let cardToken: string | null | undefined;
       // A provider that is down cannot issue a token either, so that is repeated too.
       do {
-        if ((retry.isOutage && !isHeld()) || (needsToken && readToken === null)) {
+        const isOver = (needsToken && readToken === null) || (retry.isOutage && !(await isHeld()));
+        if (isOver && !payment.isClosed) {
           browserStorage.removeItem(counterOf(attempt));
           return end(payment, reply);
         }
