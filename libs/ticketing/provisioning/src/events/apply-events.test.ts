@@ -453,15 +453,16 @@ describe('applying an event file', () => {
   });
 
   it.each([
-    ['events', 'seatlog_revise_event'],
-    ['seats', 'seatlog_revise_events_of_seats'],
-  ])("E1: compares all the shop's columns of %s, and none of a fork", async (table, trigger) => {
+    // No service caches known_schedule. It is written after the hall is packed, so it must not raise the revision.
+    ['events', 'seatlog_revise_event', [{ attname: 'known_schedule' }]],
+    ['seats', 'seatlog_revise_events_of_seats', []],
+  ])("E1: compares all the shop's columns of %s, and none of a fork", async (table, trigger, exempt) => {
     await apply();
     const { rows: ignored } = await sql`
       SELECT attname FROM pg_attribute, pg_proc
       WHERE attrelid = ${table}::regclass AND attnum > 0 AND NOT attisdropped AND proname = ${trigger}
         AND attname::text <> ALL(regexp_split_to_array(prosrc, '[^a-z_]'))`.execute(fixture.database);
-    expect(ignored).toEqual([]);
+    expect(ignored).toEqual(exempt);
     const changes = `ALTER TABLE ${table} ADD own json; UPDATE ${table} SET own = '1'; ALTER TABLE ${table} DROP own;
       UPDATE ${table} SET currency = currency`;
     await sql.raw(changes).execute(fixture.database);
