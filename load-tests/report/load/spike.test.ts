@@ -71,3 +71,8 @@ it.each([
   expect(result.verdict.at(-1)).toContain(`The generator could not send ${notSent} of 10,000 buyers.`);
   expect(result.figures).toMatchObject({ failedBuyers: 0, dropped: notSent });
 });
+
+it('says that buyers gave up because Retry-After lay beyond their patience', () => {
+  const { verdict } = resultOf({ figures: { retryAfterBuyers: 30 } });
+  expect(verdict.join(' ')).toMatch(/30 buyers gave up because Retry-After lay beyond their patience of \d+ s\./);
+});

@@ -122,7 +122,8 @@ export function testResultOf(plan: Plan, recorded: Attempt | undefined): TestRes
     spike: load.findsLimit ? null : (attempt.spike ?? null),
     seconds,
   };
-  return { verdict: verdictOf(facts, attempt), ...facts };
+  const patience = attempt.spike || load.driver ? cell.settings.patience : undefined;
+  return { verdict: verdictOf(facts, attempt, patience), ...facts };
 }
 
 function ordersOf({ counts, figures, latencyMs, verdict, steps }: Attempt): TestResult['orders'] {

@@ -48,14 +48,18 @@ export function problemsOf({ verdict, shop, violations }: Attempt): string[] {
   ].map((text) => text.replace(/\.?$/, '.'));
 }
 
-/** The first element is the headline: the answer, the fault with its cost, and the outcomes of the buyers. */
-export function verdictOf(facts: Facts, attempt: Attempt): string[] {
+/**
+ * The first element is the headline: the answer, the fault with its cost, and the outcomes of the buyers.
+ * `patience` is in seconds, and only for buyers who wait for the whole of `Retry-After`.
+ */
+export function verdictOf(facts: Facts, attempt: Attempt, patience?: number): string[] {
   const why = attempt.why?.split('\n')[0] ?? '';
   if (!hasFigures(attempt)) return ['The load test could not run.', why];
   const { rehearsal, spike, problems, disturbances, thresholds, steps, failures } = facts;
   const search = [...limitSentences(facts), ...(rehearsal?.foundPace ? foundPaceSentences(rehearsal.foundPace) : [])];
   const isAnswered = search.length > 0 && ['passed', 'missed-threshold'].includes(facts.outcome);
   const answer = isAnswered ? search.shift() : answerOf(facts, attempt);
+  const { retryAfterBuyers } = attempt.figures;
   const [main] = failures.filter(({ buyers }) => buyers > 0).sort((a, b) => b.buyers - a.buyers);
   return [
     [
@@ -72,6 +76,9 @@ export function verdictOf(facts: Facts, attempt: Attempt): string[] {
     ...search,
     ...thresholds.flatMap((one) => (one.held || steps.length > 0 ? [] : `Missed limit: ${thresholdText(one)}.`)),
     ...(main ? [`${plural(main.buyers, rehearsal ? 'fan' : 'buyer')} failed because ${main.explanation}.`] : []),
+    ...(patience && retryAfterBuyers
+      ? [`${plural(retryAfterBuyers, 'buyer')} gave up because Retry-After lay beyond their patience of ${patience} s.`]
+      : []),
     ...(spike ? waitSentences(facts, spike) : []),
     ...faultRemarks(attempt),
     ...otherPauses(attempt),

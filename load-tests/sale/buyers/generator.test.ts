@@ -309,7 +309,10 @@ describe('the generator', () => {
     const { clock, run } = await startGenerator(url, { crowd: 'on', rate: 1, patience: 10 });
     await expect.poll(() => seen).toHaveLength(1);
     using _ticks = setInterval(() => clock.advance(1000), 20);
-    expect(await run).toMatchObject({ failedBuyers: [{ reason: 'OVERLOADED' }], figures: { requests: 1 } });
+    expect(await run).toMatchObject({
+      failedBuyers: [{ reason: 'OVERLOADED' }],
+      figures: { requests: 1, retryAfterBuyers: 1 },
+    });
   });
 
   it.each([

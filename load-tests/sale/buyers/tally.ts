@@ -116,7 +116,10 @@ export class Tally {
     else if (!hasOrder) this.toRefusal.record(tookMs);
   }
 
-  count(name: `${'noResponse' | 'heldBack' | 'queued' | 'left' | 'soldOut'}Buyers` | 'requests', count = 1): void {
+  count(
+    name: `${'noResponse' | 'heldBack' | 'queued' | 'left' | 'soldOut' | 'retryAfter'}Buyers` | 'requests',
+    count = 1,
+  ): void {
     add(this.#figures, name, count);
   }
 
@@ -158,6 +161,8 @@ export class Tally {
     // A buyer also leaves the queue if its requests keep failing.
     if (why === GAVE_UP.again || !code) return this.#explained(why);
     if (lacksResponse(lastFailure)) this.count('noResponseBuyers');
+    else if (!OWN_REASONS.has(why) && 'retryAfterMs' in lastFailure && lastFailure.retryAfterMs)
+      this.count('retryAfterBuyers');
     return this.#explained(code, lastFailure);
   }
 
