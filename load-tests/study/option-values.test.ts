@@ -46,6 +46,7 @@ it.each([
   ['replica-distance: 0.03', 'in whole ms'],
   ['session-timeout: 9', 'from 500ms'],
   ['threshold: failedBuyerShare<1', 'write 1% or 100%'],
+  ['threshold: failedBuyerShare<0.5', 'write 0.5% or 50%'],
   ['threshold: failedBuyerShare<5', 'write 5%'],
   ['mix: [pairs=0, pairs=1]', 'has "pairs" twice'],
   ['seconds: [5, 10]', 'cannot be used with --fans'],
@@ -72,7 +73,7 @@ it.each([
   ['session-timeout: 9000', 'session-timeout: 9s'],
   ['replica-distance: two-regions', 'replica-distance: 30ms'],
   ['stages: 1m:20/s; 500ms:20–2', 'stages: [60s:20, 0.5s:20-2]'],
-  ['threshold: p99Ms < 2, failedBuyerShare<0.07', 'threshold: [p99Ms<2ms, failedBuyerShare<7%]'],
+  ['threshold: p99Ms < 2, failedBuyerShare<7 %', 'threshold: [p99Ms<2ms, failedBuyerShare<7%]'],
 ])('the file of a run has %j as %j', (line, expected) => {
   const { file = '' } = plan(withOption(line)).load ?? {};
   expect(file).toBe(withOption(expected));

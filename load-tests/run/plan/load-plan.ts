@@ -121,12 +121,12 @@ export function parseThreshold(text: string): Threshold {
   return { name, operator: operator as Threshold['operator'], limit };
 }
 
-/** `1` is more likely meant as 1 % than as all. */
+/** Without a percent sign, `0.5` may be half a percent or half of all. */
 function parseShare(text: string): number {
   if (text.endsWith('%')) return parseNumber(text.slice(0, -1), { min: 0, max: 100 }) / 100;
   const share = parseNumber(text, { min: 0, max: 100 });
-  if (share < 1) return share;
-  throw invalid(text, 'needs a percent sign', `write ${text}%${share === 1 ? ' or 100%' : ''}`);
+  if (share === 0) return share;
+  throw invalid(text, 'needs a percent sign', `write ${text}%${share <= 1 ? ` or ${numberText(100 * share)}%` : ''}`);
 }
 
 export function thresholdText({ name, operator, limit }: Threshold): string {
