@@ -174,8 +174,8 @@ describe('admission over HTTP', () => {
     const placeOrder = vi.spyOn(api.app.get(CheckoutService), 'placeOrder');
     placeOrder.mockRejectedValue(new BookingProblem('PAYMENT_RATE_LIMITED'));
     const waits = [];
-    for (let count = 0; count <= 200; count += 1) waits.push(await retryAfter({ 'idempotency-key': `k${count}` }));
-    expect(waits).toEqual([...Array(200).fill('1'), '2']);
+    for (let count = 0; count <= 700; count += 1) waits.push(await retryAfter({ 'idempotency-key': `k${count}` }));
+    expect(waits).toEqual([...Array(700).fill('1'), '2']);
     placeOrder.mockRejectedValue(new BookingProblem('RESERVATION_UNKNOWN', undefined, { retryAfterSeconds: 1 }));
     expect(await retryAfter({ 'idempotency-key': 'paid' })).toBe('1');
     drainMs = api.app.get<Configuration>(CONFIGURATION).SEAT_LOCK_TTL_MS / 2 + 1;
