@@ -1,7 +1,7 @@
 import { Global, Module } from '@nestjs/common';
 import type { KafkaClient } from '@seatlog/kafka-client';
 import { KAFKA_CLIENT } from '@seatlog/kafka-nest';
-import { type Logger, Registry } from '@seatlog/service';
+import { HealthRegistry, type Logger, Registry } from '@seatlog/service';
 import { CONFIGURATION, LOGGER } from '@seatlog/service/nest';
 import { workersOf } from './consumers.ts';
 import { PositionModule } from './position.module.ts';
@@ -29,9 +29,19 @@ Module({
     },
     {
       provide: StoredPositions,
-      inject: [PositionRepository, RestoreWatch, Registry, LOGGER],
-      useFactory: (positions: PositionRepository, watch: RestoreWatch, registry: Registry, logger: Logger) =>
-        new StoredPositions(positions, watch, registry, logger),
+      inject: [PositionRepository, RestoreWatch, Registry, LOGGER, HealthRegistry],
+      useFactory: (
+        positions: PositionRepository,
+        watch: RestoreWatch,
+        registry: Registry,
+        logger: Logger,
+        health: HealthRegistry,
+      ) => {
+        const stored = new StoredPositions(positions, watch, registry, logger);
+        // A replay can take longer than any limit for a handler, and a restart would only interrupt it.
+        health.registerOutsideWait(() => stored.isWaitingForReplay);
+        return stored;
+      },
     },
   ],
   exports: [PositionModule, RestoreWatch, StoredPositions],

@@ -181,15 +181,15 @@ it('T15: asks the brokers only before its first record, and after a restore', as
 });
 
 it('T19: neither replays nor applies a record until the other consumers have finished, if a published record is missing', async () => {
-  const { advance, findAfter, recovery, state } = positionAt(3);
+  const { advance, findAfter, position, recovery, state } = positionAt(3);
   recovery.waitsFor.push('payments');
   findAfter.mockResolvedValue(7);
   advance(recordAt(0, 3)).catch(() => {});
   await pass(10_000);
-  expect(state()).toBe(': 3,3');
+  expect([state(), position.isWaitingForReplay]).toEqual([': 3,3', true]);
   recovery.state = { ...recovery.state, pending: ['reservations'] };
   await pass(2000);
-  expect(state()).toBe('a3 b3 a4 b4 new: 5,5');
+  expect([state(), position.isWaitingForReplay]).toEqual(['a3 b3 a4 b4 new: 5,5', false]);
 });
 
 it('T15: gives up a replay when another one has begun, although its position is the same', async () => {

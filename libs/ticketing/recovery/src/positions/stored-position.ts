@@ -30,6 +30,7 @@ export class StoredPosition<T extends AnyTopic> {
   readonly #loop: CatchUpLoop<T>;
   readonly #patience = new Patience();
   #advancedAt = -Infinity;
+  #isWaitingForReplay = false;
 
   constructor(
     positions: PositionRepository,
@@ -49,6 +50,11 @@ export class StoredPosition<T extends AnyTopic> {
   /** Number of records that are still to be replayed. */
   get remaining(): number {
     return this.#loop.remaining;
+  }
+
+  /** Whether the latest batch has found the database behind the log, and has not been applied since. */
+  get isWaitingForReplay(): boolean {
+    return this.#isWaitingForReplay;
   }
 
   checkHealth(): void {
@@ -101,10 +107,12 @@ export class StoredPosition<T extends AnyTopic> {
           ? this.#patience.run(move)
           : withStatementTimeout(BATCH_TIMEOUT_MS, move));
         this.#advancedAt = performance.now();
+        this.#isWaitingForReplay = false;
         return result;
       } catch (error) {
         if (!(error instanceof PositionMovedError)) throw error;
       }
+      this.#isWaitingForReplay = true;
       if (attempt > 2) await systemSleep(WAIT_MS, aborted);
       await abortable(this.catchUp(firsts), aborted);
     }

@@ -32,7 +32,10 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
   readonly #watch: RestoreWatch;
   readonly #registry: Registry;
   readonly #logger: Logger;
-  readonly #all = new Map<string, Pick<StoredPosition<AnyTopic>, 'remaining' | 'checkHealth' | 'start' | 'stop'>>();
+  readonly #all = new Map<
+    string,
+    Pick<StoredPosition<AnyTopic>, 'remaining' | 'isWaitingForReplay' | 'checkHealth' | 'start' | 'stop'>
+  >();
 
   constructor(repository: PositionRepository, watch: RestoreWatch, registry: Registry, logger: Logger) {
     this.#repository = repository;
@@ -47,6 +50,10 @@ export class StoredPositions implements OnApplicationBootstrap, OnModuleDestroy 
     const position = new StoredPosition(this.#repository, this.#watch, client, this.#logger, options);
     this.#all.set(options.name, position);
     return position;
+  }
+
+  get isWaitingForReplay(): boolean {
+    return this.#all.values().some((position) => position.isWaitingForReplay);
   }
 
   /** A readiness check, which throws if a replay keeps failing. The shop is closed for as long as it does. */
