@@ -33,7 +33,7 @@ export interface Findings {
   readonly lost?: ReadonlyMap<string, string>;
   /** Names the work that the service may still do. The test waits while this changes. */
   readonly open?: readonly string[];
-  /** Whether that work may be waiting for the session of a killed consumer to end. */
+  /** Whether that work may be waiting for a timeout, such as the session of a killed consumer. */
   readonly mayRecover?: boolean;
 }
 

@@ -4,6 +4,7 @@
  */
 import { judgePayment } from '@seatlog/audit';
 import { type BookedPayment, testCardOf } from '@seatlog/payments';
+import { mayHaveUnknownOrder } from '../buyers/purchases.ts';
 import { counted, hasEnded } from '../verdict/outside-check.ts';
 import { aboutBuyers, type Findings, type Service, type Watch } from './check.ts';
 import { type Buyer, storyOf } from './sale.ts';
@@ -92,6 +93,8 @@ export function watchMoney({ sale, readBooks }: Service): Watch {
       ],
       // Nothing can undo a second capture.
       open: accounts.flatMap(({ buyer, harms }) => (harms.includes('twice') ? [] : buyer.name)),
+      // A request that died after its authorization leaves a hold which only a periodic sweep can find.
+      mayRecover: accounts.some(({ buyer }) => buyer.purchases.some(mayHaveUnknownOrder)),
     };
   };
 }
