@@ -1,4 +1,5 @@
-# The three services with PostgreSQL, Redis and one Kafka broker. All ports are bound to loopback.
+# The four services with PostgreSQL, Redis, one Kafka broker and a simulated payment provider.
+# All ports are bound to loopback.
 
 x-service: &service
   image: ticket-sale
@@ -12,6 +13,8 @@ x-service: &service
     BROKERS: broker:19092
     DATABASE_URL: postgres://postgres@postgres/postgres
     REDIS_URL: redis://redis
+    STRIPE_API_BASE: http://provider:8084
+    STRIPE_SECRET_KEY: sk_test_simulator
     HOST: 0.0.0.0
     HEALTH_PORT: 3001
   depends_on:
@@ -38,6 +41,11 @@ services:
     command: [node, dist/relay/main.js]
     healthcheck: *progress
 
+  payments:
+    <<: *service
+    command: [node, dist/payments/main.js]
+    healthcheck: *progress
+
   set-up:
     <<: *service
     build: .
@@ -47,6 +55,14 @@ services:
       broker: { condition: service_healthy }
       postgres: { condition: service_healthy }
       redis: { condition: service_healthy }
+      provider: { condition: service_healthy }
+
+  # Stands in for Stripe.
+  provider:
+    build: { context: ., target: provider }
+    init: true
+    volumes: ['provider-data:/data']
+    healthcheck: { <<: *health, test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/8084'] }
 
   # Containers connect to broker:19092, and the host to localhost:9092.
   broker:
@@ -86,3 +102,4 @@ services:
 volumes:
   broker-data:
   postgres-data:
+  provider-data:

@@ -16,16 +16,18 @@ async function bodyOf(response: Response): Promise<{ id: string; status: OrderSt
 }
 
 export default {
-  async order({ url, seat, buyer, key, signal }) {
+  async order({ url, seats, buyer, card, key, signal }) {
     const response = await fetch(`${url}/orders`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'idempotency-key': key },
-      body: JSON.stringify({ seat: nameOf(seat), buyer: `${buyer}@example.org` }),
+      body: JSON.stringify({ seats: seats.map(nameOf), buyer: `${buyer}@example.org`, card }),
       signal,
     });
+    if (response.status === 402) return { declined: true };
     return response.status === 409 ? null : (await bodyOf(response)).id;
   },
   async status({ url, id, signal }) {
     return (await bodyOf(await fetch(`${url}/orders/${id}`, { signal }))).status;
   },
+  price: (seats) => 2500 * seats.length,
 } satisfies Driver;

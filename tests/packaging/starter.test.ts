@@ -6,7 +6,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createClient } from '@seatlog/kafka-client';
@@ -81,9 +81,9 @@ async function proxyTo(databaseUrl: string): Promise<{ url: string; silence: () 
   return { url: url.href, silence: () => sockets.forEach((socket) => void socket.unpipe()) };
 }
 
-async function study(): Promise<{ exitCode: number; results: Record<string, LoadResult> }> {
+async function study(...options: string[]): Promise<{ exitCode: number; results: Record<string, LoadResult> }> {
   const env = { BROKERS: undefined, DATABASE_URL: undefined, REDIS_URL: undefined, XDG_CACHE_HOME: cache };
-  const running = runIn(project, 'npm', ['run', '--silent', 'study', '--', '--json'], env);
+  const running = runIn(project, 'npm', ['run', '--silent', 'study', '--', '--json', ...options], env);
   const { stdout, stderr } = await running.catch((error: { stdout: string; stderr: string }) => error);
   onTestFailed(() => void process.stderr.write(stderr));
   const { exitCode, questions } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '') as StudyResult;
@@ -93,10 +93,15 @@ async function study(): Promise<{ exitCode: number; results: Record<string, Load
   };
 }
 
+it('has at most 1,200 lines', () => {
+  const files = globSync(['src/**/*.ts', 'migrations/*.sql'], { cwd: project });
+  expect(files.flatMap((file) => read(file).trimEnd().split('\n')).length).toBeLessThanOrEqual(1200);
+});
+
 it('its study shows what partitions and acks do, and passes', async () => {
   const { exitCode, results } = await study();
-  const [one, four] = results['partitions']?.comparison?.values ?? [];
-  expect(one?.figures['confirmedPerSecond']).toBeLessThan((four?.figures['confirmedPerSecond'] ?? 0) / 2);
+  const [one, four] = results['partitions']?.comparison?.values.map(({ figures }) => figures['confirmP99Ms']) ?? [];
+  expect(four).toBeLessThan(one ?? 0);
   expect(results['acks']?.comparison?.values.map(({ lost }) => lost === 0)).toEqual([false, true]);
   expect(exitCode).toBe(0);
 }, 900_000);
@@ -104,32 +109,27 @@ it('its study shows what partitions and acks do, and passes', async () => {
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
 /** Plants mistakes, and asks only the questions that should find them. */
-async function studyWith(questions: readonly string[], ...mistakes: readonly Edit[]): ReturnType<typeof study> {
+async function studyWith(questions: string, ...mistakes: readonly Edit[]): ReturnType<typeof study> {
   using restoring = new DisposableStack();
-  const others = new RegExp(`^ {2}(?!(?:${questions.join('|')}):)\\w+:\\n(?: {4}.*\\n)+`, 'gm');
-  const selection: Edit[] = [
-    ['study.yaml', others, ''],
-    ['study.yaml', /^questions:/m, 'settle: 4s\nquestions:'],
-  ];
-  for (const [file, from, to] of [...mistakes, ...selection]) {
+  for (const [file, from, to] of mistakes) {
     const before = read(file);
     expect(before.replace(from, to)).not.toBe(before);
     writeFileSync(join(project, file), before.replace(from, to));
     restoring.defer(() => writeFileSync(join(project, file), before));
   }
-  return await study();
+  return await study('--only', questions, '--settle', '4s');
 }
 
-/** Changes how the worker calls its statements. An error must not end it, or a race would decide what it has committed. */
+/** Changes how the worker calls its transaction. An error must not end it, or a race would decide what it has committed. */
 const workerThat = (calls: string): Edit => [
-  'src/worker/decisions.service.ts',
-  /await this\.database\.transaction\(\)\.execute\(async[^]*?await this\.updateLocks\(batch\);/,
+  'src/worker/orders.consumer.ts',
+  /await this\.database\.transaction.*decide\(.*/,
   `const store = async (): Promise<void> => { $& }; ${calls}`,
 ];
 
 it('its study finds an early commit, an early response and a missing unique index', async () => {
   const { exitCode, results } = await studyWith(
-    ['seats', 'worker', 'api'],
+    'seats,worker,api',
     workerThat('const insist = (): Promise<void> => store().catch(() => sleep(200).then(insist)); void insist();'),
     ['src/api/orders.service.ts', 'await this.producer.send', 'void this.producer.send'],
     ['migrations/001-orders.sql', /CREATE UNIQUE INDEX.*/, ''],
@@ -139,8 +139,8 @@ it('its study finds an early commit, an early response and a missing unique inde
   expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true]);
 }, 400_000);
 
-it('its study finds a worker that drops a batch after an error', async () => {
-  const { exitCode, results } = await studyWith(['database'], workerThat('await store().catch(() => {});'));
+it('its study finds a worker that drops an order after an error', async () => {
+  const { exitCode, results } = await studyWith('database', workerThat('await store().catch(() => {});'));
   expect([exitCode, Boolean(results['database']?.buyers?.unfinished)]).toEqual([1, true]);
 }, 400_000);
 
@@ -167,7 +167,8 @@ it('follows the change of its README while it runs, gets past silent connections
   let order = '';
   const buy = async (buyer: string, seat = 'A1'): Promise<unknown> => {
     const headers = { 'content-type': 'application/json', 'idempotency-key': 'key' };
-    const receipt = await send('/orders', { method: 'POST', headers, body: JSON.stringify({ seat, buyer }) });
+    const body = JSON.stringify({ seats: [seat], buyer, card: 'pm_ok' });
+    const receipt = await send('/orders', { method: 'POST', headers, body });
     expect(receipt).toMatchObject({ code: 202 });
     order = String(receipt['statusUrl']);
     return send(order);
@@ -180,7 +181,7 @@ it('follows the change of its README while it runs, gets past silent connections
   const setUp = () => runIn(project, 'npm', ['run', 'set-up'], env);
   const first = 'migrations/001-orders.sql';
   const applied = read(first);
-  writeFileSync(join(project, first), applied.replace("'REJECTED'", "'REJECTED', 'CANCELLED'"));
+  writeFileSync(join(project, first), applied.replace("'REJECTED'", "'REJECTED', 'REFUNDED'"));
   await expect(setUp()).rejects.toMatchObject({ stderr: expect.stringContaining('001-orders.sql has changed') });
   writeFileSync(join(project, first), `\uFEFF${applied.replaceAll('\n', '\r\n')}`);
 
@@ -205,7 +206,7 @@ it('follows the change of its README while it runs, gets past silent connections
   expect(output).toContain('PostgreSQL was silent');
 
   await cleanUp.disposeAsync();
-  await expectPassingTests(8);
+  await expectPassingTests(12);
 }, 400_000);
 
 it('is not copied over a project', async () => {

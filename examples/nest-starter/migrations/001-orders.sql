@@ -1,23 +1,32 @@
 -- To change these tables, add a file to this folder. Each file is applied once, in the order of the names.
 
-CREATE TABLE IF NOT EXISTS orders (
-  id     text PRIMARY KEY,
-  seat   text NOT NULL,
-  buyer  text NOT NULL,
-  status text NOT NULL CONSTRAINT orders_status_check CHECK (status IN ('CONFIRMED', 'REJECTED'))
+CREATE TABLE orders (
+  id      text PRIMARY KEY,
+  buyer   text NOT NULL,
+  seats   text[] NOT NULL,
+  payment text NOT NULL,
+  status  text NOT NULL CHECK (status IN ('CONFIRMED', 'REJECTED', 'CANCELLED'))
 );
 
--- This index alone makes it impossible to sell a seat twice.
-CREATE UNIQUE INDEX IF NOT EXISTS one_order_per_seat ON orders (seat) WHERE status = 'CONFIRMED';
-
--- Orders that the table above has refused. Add no constraint here, because every order needs a final status.
-CREATE TABLE IF NOT EXISTS refusals (
-  id     text PRIMARY KEY,
-  reason text NOT NULL
+-- One row for each seat of a confirmed order.
+CREATE TABLE tickets (
+  order_id text REFERENCES orders DEFERRABLE INITIALLY DEFERRED,
+  seat     text,
+  PRIMARY KEY (order_id, seat)
 );
 
--- Unlike jsonb, the type json takes every string.
-CREATE TABLE IF NOT EXISTS outbox (
+-- Unique index: this alone makes it impossible to sell a seat twice, even if Redis has lost its locks.
+CREATE UNIQUE INDEX one_ticket_per_seat ON tickets (seat);
+
+-- The orders that the worker has processed. If the tables above did not take an order, `refusal` has the reason.
+-- Add no constraint here, because every order needs a final status.
+CREATE TABLE inbox (
+  id      text PRIMARY KEY,
+  refusal text
+);
+
+-- The decisions that the relay has yet to publish. Unlike jsonb, the type json takes every string.
+CREATE TABLE outbox (
   id       bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
   decision json NOT NULL
 );

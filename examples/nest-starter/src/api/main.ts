@@ -4,19 +4,23 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { KafkaModule } from '@seatlog/kafka-nest';
 import { config } from '../sale/config.js';
 import { Database } from '../sale/database.js';
-import { client } from '../sale/kafka.js';
+import { client, producer } from '../sale/kafka.js';
+import { PaymentProvider } from '../sale/payment-provider.js';
+import { Redis } from '../sale/redis.js';
 import { SeatLocks } from '../sale/seat-locks.js';
+import { WorkerLag } from '../sale/worker-lag.js';
+import { Backpressure } from './backpressure.js';
+import { IdempotencyKeys } from './idempotency-keys.js';
 import { OrdersController } from './orders.controller.js';
 import { OrdersService } from './orders.service.js';
 
+// acks=all: an order is accepted only when all in-sync replicas have it, so it survives the failure of a broker.
 const acks = ({ all: 'all', 1: 1, 0: 0 } as const)[config.ACKS];
-/** A buyer waits for the brokers, so the producer gives up early. */
-const producer = { acks, maxBlockMs: 3000, requestTimeoutMs: 3000, deliveryTimeoutMs: 5000 };
 
 @Module({
-  imports: [KafkaModule.forRoot({ client, producer })],
+  imports: [KafkaModule.forRoot({ client, producer: { ...producer, acks } })],
   controllers: [OrdersController],
-  providers: [OrdersService, SeatLocks, Database],
+  providers: [OrdersService, IdempotencyKeys, Backpressure, WorkerLag, SeatLocks, PaymentProvider, Redis, Database],
 })
 class ApiModule {}
 

@@ -1,10 +1,22 @@
-import { hash } from 'node:crypto';
 import { HttpException, Injectable, Logger } from '@nestjs/common';
 import type { Producer } from '@seatlog/kafka-client';
 import { InjectKafkaProducer } from '@seatlog/kafka-nest';
+import { Stripe } from 'stripe';
+import { z } from 'zod';
 import { Database } from '../sale/database.js';
+import { PaymentProvider } from '../sale/payment-provider.js';
 import { SeatLocks } from '../sale/seat-locks.js';
-import { type DecidedOrder, type Order, orders, type Status } from '../sale/topics.js';
+import { orderSchema, orders, type Status } from '../sale/topics.js';
+import { IdempotencyKeys, orderIdOf } from './idempotency-keys.js';
+
+const CENTS_PER_SEAT = 2500;
+
+/** `card` is the id of a PaymentMethod, which the browser gets from Stripe.js. */
+export const requestSchema = orderSchema
+  .omit({ id: true, payment: true })
+  .extend({ card: z.string().regex(/^pm_\w{1,250}$/, 'expected a PaymentMethod such as pm_card_visa') });
+
+export type OrderRequest = z.infer<typeof requestSchema>;
 
 export interface Receipt {
   id: string;
@@ -13,51 +25,67 @@ export interface Receipt {
 
 export interface OrderStatus {
   status: Status | 'PENDING';
-  seat?: string;
+  seats?: string[];
 }
 
 @Injectable()
 export class OrdersService {
   constructor(
+    private readonly keys: IdempotencyKeys,
     private readonly locks: SeatLocks,
+    private readonly provider: PaymentProvider,
     private readonly database: Database,
     @InjectKafkaProducer() private readonly producer: Producer,
   ) {}
 
-  /** Accepts an order without asking the database, so a spike waits in the log. */
-  async place(idempotencyKey: string, request: Omit<Order, 'id'>, sent: object): Promise<Receipt> {
-    // A key of a buyer always gives the same id, so the primary key allows it only one order.
-    const id = hash('sha256', JSON.stringify([idempotencyKey, request.buyer])).slice(0, 32);
-    const order = { ...request, id };
-    // The checksum covers only the fields that the client has sent, so that a new default does not change that of a retry.
-    const fields = Object.entries(request).filter(([name]) => name in sent);
-    const checksum = hash('sha256', JSON.stringify(fields.sort(([a], [b]) => (a < b ? -1 : 1))));
-
-    const lock = await this.locks.lock(order, checksum).catch(unavailable(id));
-    if (lock === 'key-reused') throw problem(422, 'This Idempotency-Key belongs to another order', id);
-    if (lock === 'taken') throw problem(409, 'This seat is taken. If this was a retry, see statusUrl', id);
-
-    // Once the brokers have acknowledged the record, the order gets a decision, whatever crashes. After a failure the
-    // record may be in the log too, so the seat stays locked until the client retries or the lock expires.
-    await this.producer.send({ topic: orders, key: order.seat, value: order }).catch(unavailable(id));
-    return receipt(id);
+  /**
+   * Accepts an order without asking the database, so a spike waits in the log. A step that fails may still have had its
+   * effect, so nothing is undone, and a retry completes the order. Without a retry, the locks expire, and
+   * `AbandonedHolds` releases the money.
+   */
+  async place(idempotencyKey: string, { card, ...request }: OrderRequest, body: object): Promise<Receipt> {
+    const id = orderIdOf(idempotencyKey, request.buyer);
+    try {
+      await this.reserve(id, request.seats, body);
+      const payment = await this.authorize(id, request.seats, card);
+      // Once the brokers have acknowledged the record, the order gets a decision, whatever crashes.
+      await this.producer.send({ topic: orders, key: id, value: { ...request, id, payment } });
+      return receipt(id);
+    } catch (error) {
+      throw responseTo(error, id);
+    }
   }
 
   /** Only the log knows an order that has no decision yet, so an id that was never accepted is pending too. */
   async statusOf(id: string): Promise<OrderStatus> {
-    const order = await this.find(id);
-    if (order) return { status: order.status, seat: order.seat };
-    const refusal = this.database.selectFrom('refusals').select('id').where('id', '=', id);
-    return { status: (await refusal.executeTakeFirst().catch(unavailable(id))) ? 'REJECTED' : 'PENDING' };
+    try {
+      const orderById = this.database.selectFrom('orders').select(['status', 'seats']).where('id', '=', id);
+      const order = await orderById.executeTakeFirst();
+      if (order) return order;
+      const entry = await this.database.selectFrom('inbox').select('refusal').where('id', '=', id).executeTakeFirst();
+      return { status: typeof entry?.refusal === 'string' ? 'REJECTED' : 'PENDING' };
+    } catch (error) {
+      throw responseTo(error, id);
+    }
   }
 
-  private find(id: string): Promise<DecidedOrder | undefined> {
-    return this.database
-      .selectFrom('orders')
-      .selectAll()
-      .where('id', '=', id)
-      .executeTakeFirst()
-      .catch(unavailable(id));
+  /** `body` is the request as it was sent, so that a new default in the schema does not make a retry look different. */
+  private async reserve(id: string, seats: readonly string[], body: object): Promise<void> {
+    const seen = await this.keys.recognize(id, body);
+    if (seen === 'retry') return;
+    if (seen === 'another request') throw keyReused(id);
+
+    // Distributed lock: turns competing buyers away at once, before any money is held on their cards.
+    if (!(await this.locks.lock(id, seats))) throw problem(409, 'A seat is taken. After a retry, see statusUrl', id);
+    await this.keys.remember(id, body);
+  }
+
+  /** Only holds the money. It is captured after the database has confirmed the order. */
+  private async authorize(id: string, seats: readonly string[], card: string): Promise<string> {
+    const payment = await this.provider.authorize(id, card, CENTS_PER_SEAT * seats.length);
+    if (payment !== null) return payment;
+    await this.locks.unlock(id, seats);
+    throw problem(402, 'The payment has failed. Order again with a new Idempotency-Key', id);
   }
 }
 
@@ -68,9 +96,13 @@ function problem(statusCode: number, message: string, id: string): HttpException
   return new HttpException({ statusCode, message, ...receipt(id) }, statusCode);
 }
 
-function unavailable(id: string): (cause: unknown) => never {
-  return (cause) => {
-    Logger.warn(String(cause), 'Api');
-    throw problem(503, 'Send the same request again', id);
-  };
+const keyReused = (id: string): HttpException => problem(422, 'This Idempotency-Key belongs to another order', id);
+
+/** If Redis, Stripe, the brokers or the database fail, the outcome is unknown, and the client must retry. */
+function responseTo(error: unknown, id: string): HttpException {
+  if (error instanceof HttpException) return error;
+  // Stripe still knows a request that Redis has forgotten.
+  if (error instanceof Stripe.errors.StripeIdempotencyError) return keyReused(id);
+  Logger.warn(String(error), 'Api');
+  return problem(503, 'Send the same request again', id);
 }

@@ -9,8 +9,8 @@ import type { DecidedOrder, Decision } from './topics.js';
 /** What the files in `migrations` create. */
 export interface Tables {
   orders: DecidedOrder;
-  refusals: { id: string; reason: string };
-  /** Decisions that are committed, and that the relay has yet to publish. */
+  tickets: { order_id: string; seat: string };
+  inbox: { id: string; refusal: string | null };
   outbox: { id: Generated<string>; decision: Decision };
 }
 
@@ -56,5 +56,3 @@ const codeOf = (error: unknown): string => (error instanceof DatabaseError && er
  * NOT NULL (23502) is the exception. It means that the code does not fill a new column yet, so the order waits for that.
  */
 export const isRefusal = (error: unknown): boolean => /^(22|23|54|P0)/.test(codeOf(error)) && codeOf(error) !== '23502';
-
-export const isTimeout = (error: unknown): boolean => codeOf(error) === '57014';

@@ -1,55 +1,43 @@
-import { Injectable, Logger, type OnApplicationShutdown } from '@nestjs/common';
-import { Redis } from 'ioredis';
+import { Injectable } from '@nestjs/common';
 import { config } from './config.js';
-import type { Order } from './topics.js';
+import { Redis } from './redis.js';
 
-/** Longer than an order usually waits in the log. If it waits longer, the database rejects the second buyer. */
-const LOCK_MS = 120_000;
-/** How long Redis remembers a request that has got its lock. */
-const REQUEST_MS = 86_400_000;
+/** Even the lock of a sold seat expires, so that a wrong lock cannot block a seat for ever. */
+const SOLD_MS = 3_600_000;
 
 /** Redis runs a script as one command, so no other buyer can get in between. */
 const LOCK = `
-  local seat, request, id, checksum = KEYS[1], KEYS[2], ARGV[1], ARGV[2]
-  local known = redis.call('GET', request)
-  if known then return known == checksum and 'granted' or 'key-reused' end
-  local owner = redis.call('SET', seat, id, 'PX', ${LOCK_MS}, 'NX', 'GET')
-  if owner and owner ~= id then return 'taken' end
-  redis.call('SET', request, checksum, 'PX', ${REQUEST_MS})
-  return 'granted'`;
+  local id, milliseconds = ARGV[1], ARGV[2]
+  for _, seat in ipairs(KEYS) do
+    local owner = redis.call('GET', seat)
+    if owner and owner ~= id then return 0 end
+  end
+  for _, seat in ipairs(KEYS) do redis.call('SET', seat, id, 'PX', milliseconds, 'NX') end
+  return 1`;
 
-const UNLOCK = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end`;
+const UNLOCK = `
+  for _, seat in ipairs(KEYS) do
+    if redis.call('GET', seat) == ARGV[1] then redis.call('DEL', seat) end
+  end`;
 
-type LockResult = 'granted' | 'taken' | 'key-reused';
+const keyOf = (seat: string): string => `seat:${seat}`;
 
-const keyOf = (seat: string): string => `${config.SALE}:seat:${seat}`;
-
-/** Turns competing buyers away before their orders reach the log. It is only a filter, because Redis may lose keys. */
+/** The lock of a seat has the id of its order. Locks are only a filter, because they expire and Redis may lose them. */
 @Injectable()
-export class SeatLocks implements OnApplicationShutdown {
-  private readonly redis = new Redis(config.REDIS_URL, { commandTimeout: 2000, maxRetriesPerRequest: 1 });
+export class SeatLocks {
+  constructor(private readonly redis: Redis) {}
 
-  constructor() {
-    this.redis.on('error', (error: Error) => Logger.warn(error.message, 'Redis'));
+  /** Locks all seats, or none if another order has one of them. */
+  async lock(id: string, seats: readonly string[]): Promise<boolean> {
+    return (await this.redis.eval(LOCK, seats.length, ...seats.map(keyOf), id, config.RETRY_WINDOW_MS)) === 1;
   }
 
-  /** A repeated request is granted again, even if its lock has expired, because its order may be in the log. */
-  async lock(order: Order, checksum: string): Promise<LockResult> {
-    const keys = [keyOf(order.seat), `${config.SALE}:request:${order.id}`];
-    return (await this.redis.eval(LOCK, 2, ...keys, order.id, checksum)) as LockResult;
+  /** Frees the seats that this order still has. */
+  async unlock(id: string, seats: readonly string[]): Promise<void> {
+    await this.redis.eval(UNLOCK, seats.length, ...seats.map(keyOf), id);
   }
 
-  /** Frees the seats that these orders still hold. */
-  async unlock(ended: readonly Order[]): Promise<void> {
-    await Promise.all(ended.map(({ id, seat }) => this.redis.eval(UNLOCK, 1, keyOf(seat), id)));
-  }
-
-  /** Gives the seats to their buyers, without an expiry. */
-  async markSold(sold: readonly Order[]): Promise<void> {
-    if (sold.length > 0) await this.redis.mset(sold.flatMap(({ id, seat }) => [keyOf(seat), id]));
-  }
-
-  onApplicationShutdown(): void {
-    this.redis.disconnect();
+  async markSold(id: string, seat: string): Promise<void> {
+    await this.redis.set(keyOf(seat), id, 'PX', SOLD_MS);
   }
 }
