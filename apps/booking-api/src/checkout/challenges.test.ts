@@ -255,6 +255,8 @@ describe('orders with a provider that has state, on two instances of the API', (
   it('P4: does not decline a good card for the one before it, whose seats Redis has not released', async () => {
     await using shortLease = await apiFixture({ gateway: provider.gateway, redisUrl: first.redisUrl, leaseMs: 50 });
     vi.spyOn(shortLease.seatLock, 'release').mockRejectedValueOnce(new Error('Redis is down'));
+    // This API ends before it can repeat the release.
+    vi.spyOn(shortLease.seatLock, 'releaseLater').mockReturnValue();
     expect((await reserve(shortLease.app, { key, cardToken: 'tok_declined' })).body['code']).toBe('PAYMENT_DECLINED');
     const afterLease = await vi.waitUntil(async () => {
       const { code } = (await reserve(first.app, { key: 'other' })).body;
