@@ -218,7 +218,9 @@ export class ServiceTrial extends SaleTrial {
 
   /** A command may start its program elsewhere, for example in a container, which no signal reaches. */
   async #isAlive(name: string, signal: AbortSignal): Promise<boolean> {
-    if (name === 'worker') return abortable(this.observer.untilOnlyMemberReads(signal), signal).catch(() => false);
+    // Of several workers, another one may be the only member of the group by now.
+    if (name === 'worker' && this.settings.workers === 1)
+      return abortable(this.observer.untilOnlyMemberReads(signal), signal).catch(() => false);
     const url = this.#stack?.apiUrls.get(name);
     if (url === undefined) return false;
     const response = fetch(url, { method: 'HEAD', redirect: 'manual', signal });
