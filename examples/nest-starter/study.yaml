@@ -22,6 +22,8 @@ partitions: 1
 # The buyers outwait each fault, and each must get a response. So the verdict does not depend on the machine's speed.
 patience: 60s
 threshold: [confirmP99Ms<3m, failedBuyers<1]
+# The audit outwaits RETRY_WINDOW_MS, after which an abandoned hold is released.
+settle: 60s
 
 questions:
   # The orders of a partition are decided one after the other, and each takes a simulated 250 ms.
