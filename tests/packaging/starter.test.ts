@@ -139,9 +139,18 @@ it('its study finds an early commit, an early response and a missing unique inde
   expect([exitCode, ...found.map(Boolean)]).toEqual([1, true, true, true]);
 }, 400_000);
 
-it('its study finds a worker that drops an order after an error', async () => {
-  const { exitCode, results } = await studyWith('database', workerThat('await store().catch(() => {});'));
+it('its study finds a dropped order, a wrong refusal while Redis is down, and a relay that publishes nothing', async () => {
+  const { exitCode, results } = await studyWith(
+    'redis,database',
+    workerThat('await store().catch(() => {});'),
+    ['src/api/orders.service.ts', /await this\.reserve\(.*\)/, "$&.catch(() => Promise.reject(problem(409, '', id)))"],
+    ['src/relay/outbox.service.ts', /await this\.producer\.sendAll.*/, ''],
+  );
   expect([exitCode, Boolean(results['database']?.buyers?.unfinished)]).toEqual([1, true]);
+  const problems = results['redis']?.problems.join('\n');
+  expect(problems).toContain('refused a seat that no other buyer');
+  expect(problems).toContain('not published to tickets.decisions');
+  expect(problems).toContain('got a ticket without paying');
 }, 400_000);
 
 it('follows the change of its README while it runs, gets past silent connections, and passes its tests', async () => {
