@@ -19,18 +19,19 @@ it.for(Object.entries(PAGES))('%s has a block for each figure, and keeps those w
   expect(withoutSpike(filled)).toBe(withoutSpike(page));
 });
 
-it('keeps the figures of the README within six lines', () => {
+it('keeps the figures of the README within nine lines', () => {
   const readme = readFileSync(path.join(repositoryRoot, 'README.md'), 'utf8');
   const page = fillBlocks(readme, PAGES['README.md'] ?? {}, {
     sale: resultOf({}),
     spike: spike(),
     failover: resultOf({}),
+    reading: resultOf({}),
     kafka: resultOf({ 'synced isWarm': 0 }),
   });
   const [section = ''] = /(?<=^## Figures\n)[^]*?(?=^## )/m.exec(page) ?? [];
   const lines = section.split('\n').filter((line) => line !== '' && !line.startsWith('<!--'));
   expect(section).toContain('docs/performance.md');
-  expect(lines.length).toBeLessThanOrEqual(7);
+  expect(lines.length).toBeLessThanOrEqual(9);
 });
 
 it('publishes the buyers, the seats, the median time until sold out, and the failures of a spike', () => {

@@ -21,6 +21,8 @@ const HEADLINE: Blocks = {
   spike: spikeSentences,
   failover: failoverSentence,
   kafka: kafkaSentences,
+  reading: (reading) =>
+    `Reading is the worst case, at **${typical(reading, 'consume rateRatio', ratio)} times** Kafka's throughput.`,
 };
 const TABLES: Blocks = {
   sale: saleBlock,
