@@ -62,7 +62,7 @@ RUN mkdir -p /clients/bin /clients/lib/postgresql \
 # A new volume gets the owner of the folder that it is mounted on.
 FROM base AS runtime
 ENV NODE_ENV=production
-RUN install --directory --owner=node --group=node /var/lib/seatlog/events /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets /var/lib/seatlog/stage
+RUN install --directory --owner=node --group=node /app/events /var/lib/seatlog/broker /var/lib/seatlog/payments /var/lib/seatlog/secrets /var/lib/seatlog/stage
 COPY infra/docker/health-check.sh infra/docker/with-passwords.sh ./
 USER node
 
