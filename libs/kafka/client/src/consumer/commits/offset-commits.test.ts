@@ -107,6 +107,18 @@ describe('a consumer', () => {
       '11 at 0, 12 at 100, 15 at 5100',
     ],
     [
+      'a seek back after a commit that has waited for the background',
+      AUTOMATIC,
+      (c) => (c.mark(1), void c.offsets.flush(), c.time.schedule(10, () => (c.commit(15), c.seek(3)))),
+      '12 at 0, 15 at 100, 3 at 5000',
+    ],
+    [
+      'a seek to the committed offset after a commit that was still waiting',
+      AUTOMATIC,
+      (c) => (void c.offsets.flush(), c.commit(15), c.seek(10)),
+      '15 at 0, 10 at 5000',
+    ],
+    [
       'nothing that a transaction commits',
       AUTOMATIC,
       (c) => (c.finish(), c.offsets.yieldToTransaction([c.reader])),

@@ -95,9 +95,11 @@ export class OffsetCommits {
   /** Commits at the request of the application. */
   async commit(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void> {
     this.#ownsOffsets = true;
+    // A seek while the commit is queued must outlast it, even if its offset is lower.
+    const replaced = this.#isAutomatic ? new Map(this.#due) : this.#due;
     const send = (): Promise<void> => {
       this.#queued.delete(readers);
-      return this.#send(offsets, readers);
+      return this.#send(offsets, readers, replaced);
     };
     this.#queued.add(readers);
     const commit = this.#background === null ? send() : this.#background.then(send);
@@ -125,10 +127,9 @@ export class OffsetCommits {
   flush(): Promise<void> {
     const flush = Promise.allSettled([this.#background, ...this.#inFlight]).then(async () => {
       // A queued commit would overwrite an offset that has become due after it. That offset stays due.
-      const queued = new Set([...this.#queued].flat());
-      const due = new Map([...this.#due].filter(([reader]) => reader.isClosing || !queued.has(reader)));
+      const due = new Map([...this.#due].filter(([reader]) => reader.isClosing || !this.#isQueued(reader)));
       try {
-        if (due.size > 0) await this.#send([...due.values()], [...due.keys()]);
+        if (due.size > 0) await this.#send([...due.values()], [...due.keys()], due);
       } catch (error) {
         if (error instanceof KafkaClientError) this.#port.onError(error);
       }
@@ -148,13 +149,22 @@ export class OffsetCommits {
     this.#cancelTimer?.();
   }
 
-  async #send(offsets: readonly OffsetToCommit[], readers: readonly PartitionReader[]): Promise<void> {
+  #isQueued(reader: PartitionReader): boolean {
+    return this.#queued.values().some((readers) => readers.includes(reader));
+  }
+
+  /** `replaced` has the due offsets that this commit may replace. */
+  async #send(
+    offsets: readonly OffsetToCommit[],
+    readers: readonly PartitionReader[],
+    replaced: ReadonlyMap<PartitionReader, OffsetToCommit>,
+  ): Promise<void> {
     const byPartition = new Map(offsets.map((offset) => [partitionKey(offset), offset]));
     const commits = readers.map((reader) => {
       const { offset } = byPartition.get(reader.key) as OffsetToCommit;
       // Until the response, the committed offset is either the old one or the new one.
       reader.committedOffset = null;
-      return { reader, offset, due: this.#due.get(reader) };
+      return { reader, offset, due: replaced.get(reader) };
     });
     // An offset that becomes due during the commit is kept.
     const clearDue = (): void => {
@@ -177,7 +187,7 @@ export class OffsetCommits {
 
   #setDue(reader: PartitionReader, offset: OffsetToCommit): void {
     if (reader.abort.signal.aborted) return;
-    if (offset.offset === reader.committedOffset) this.#due.delete(reader);
+    if (offset.offset === reader.committedOffset && !this.#isQueued(reader)) this.#due.delete(reader);
     else this.#due.set(reader, offset);
     this.#armTimer();
   }
