@@ -129,7 +129,8 @@ describe('relay batch', () => {
       now.mockReturnValue(time);
       await service.relayBatch();
     }
-    expect(claim.mock.calls[0]).toMatchObject([{ leaseMs: 5000 }]);
+    expect(claim.mock.calls[0]).toMatchObject([{ leaseMs: 5000, maxLeaseMs: 30_000 }]);
+    expect(service.hasMessagesInFlight).toBe(true);
     const renewal = [expect.any(String), [1], 5000];
     expect(renewOutboxClaims.mock.calls).toEqual([renewal, renewal]);
   });

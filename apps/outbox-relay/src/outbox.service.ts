@@ -86,6 +86,11 @@ export class OutboxService {
     return { claimed, isFull: claimed >= limit };
   }
 
+  /** Their claims expire unless another batch follows soon. */
+  get hasMessagesInFlight(): boolean {
+    return this.#inFlight.size > 0;
+  }
+
   /** Whether no message is waiting, postponed or in flight. This is much cheaper than a claim. */
   async isEmpty(): Promise<boolean> {
     // The first claim starts the evidence of restores, also if it finds no message.
@@ -114,6 +119,7 @@ export class OutboxService {
       claimant: this.#claimant,
       limit,
       leaseMs,
+      maxLeaseMs: this.configuration.LEASE_MS,
       exceptTopics: this.#congestedTopics(),
       seen: Math.max(evidence.publishedAt ?? 0, stored.publishedUntil ?? 0),
     });

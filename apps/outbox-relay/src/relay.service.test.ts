@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { created, databaseFixture, orderOf } from '@seatlog/booking-database/testing';
+import { created, databaseFixture, orderOf, until } from '@seatlog/booking-database/testing';
 import { createLogger, Progress } from '@seatlog/service';
 import { Shutdown } from '@seatlog/service/nest';
 import { expect, it, vi } from 'vitest';
@@ -21,7 +21,13 @@ it('T6: relays without a pause while batches are full, then waits for a notifica
     return { claimed: count, isFull: count === 10 };
   };
   const relay = new RelayService(
-    { relayBatch, isEmpty: async () => false, finish: async () => {}, progress: new Progress('') },
+    {
+      relayBatch,
+      isEmpty: async () => false,
+      finish: async () => {},
+      hasMessagesInFlight: false,
+      progress: new Progress(''),
+    },
     new Shutdown(logger),
     configuration,
     logger,
@@ -35,11 +41,30 @@ it('T6: relays without a pause while batches are full, then waits for a notifica
   await relay.onApplicationShutdown();
 });
 
+it('T6: does not wait for a long poll interval while messages are in flight', async () => {
+  const relayBatch = vi.fn(async () => ({ claimed: 0, isFull: false }));
+  const relay = new RelayService(
+    {
+      relayBatch,
+      isEmpty: async () => false,
+      finish: async () => {},
+      hasMessagesInFlight: true,
+      progress: new Progress(''),
+    },
+    new Shutdown(logger),
+    configuration,
+    logger,
+  );
+  relay.onApplicationBootstrap();
+  await using _ = { [Symbol.asyncDispose]: () => relay.onApplicationShutdown() };
+  await until(async () => relayBatch.mock.calls.length > 1);
+});
+
 it('T6: is woken by the first order after the outbox has been empty for a while', async () => {
   await using fixture = await databaseFixture();
   const isEmpty = vi.fn(async () => true);
   const relay = new RelayService(
-    { relayBatch: vi.fn(), isEmpty, finish: async () => {}, progress: new Progress('') },
+    { relayBatch: vi.fn(), isEmpty, finish: async () => {}, hasMessagesInFlight: false, progress: new Progress('') },
     new Shutdown(logger),
     { POLL_INTERVAL_MS: 5, DATABASE_URL: fixture.url },
     logger,
@@ -62,7 +87,13 @@ it('T6: shuts down only after its last batch has ended, and the messages in flig
   };
   const relayBatch = () => slowly('batch').then(() => ({ claimed: 1, isFull: false }));
   const finish = () => slowly(`finish after ${steps.join()}`);
-  const outbox = { relayBatch, isEmpty: async () => false, finish, progress: new Progress('') };
+  const outbox = {
+    relayBatch,
+    isEmpty: async () => false,
+    finish,
+    hasMessagesInFlight: false,
+    progress: new Progress(''),
+  };
   const relay = new RelayService(outbox, new Shutdown(logger), configuration, logger);
   relay.onApplicationBootstrap();
   await relay.onApplicationShutdown();

@@ -11,6 +11,8 @@ const MIN_PAUSE_MS = 200;
 const BUSY_BATCH = 25;
 /** A quiet relay sleeps for this many poll intervals, or until it is notified. */
 const QUIET_POLLS = 8;
+/** Only a batch renews the claims of the messages in flight, and deletes those that have been published. */
+const MAX_IN_FLIGHT_PAUSE_MS = 1000;
 
 /**
  * Relays batches in a loop. The next batch starts immediately if the last one was full, otherwise after a notification
@@ -23,7 +25,10 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
 
   constructor(
     @Inject(OutboxService)
-    private readonly outbox: Pick<OutboxService, 'relayBatch' | 'isEmpty' | 'finish' | 'progress'>,
+    private readonly outbox: Pick<
+      OutboxService,
+      'relayBatch' | 'isEmpty' | 'hasMessagesInFlight' | 'finish' | 'progress'
+    >,
     private readonly shutdown: Shutdown,
     @Inject(CONFIGURATION)
     private readonly configuration: Pick<Configuration, 'DATABASE_URL' | 'POLL_INTERVAL_MS'>,
@@ -40,7 +45,8 @@ export class RelayService implements OnApplicationBootstrap, OnApplicationShutdo
         if (await this.outbox.isEmpty()) return 'idle';
         const { claimed, isFull } = await this.outbox.relayBatch();
         if (isFull) return 0;
-        return claimed >= BUSY_BATCH ? 2 * pauseMs : pauseMs;
+        const nextPauseMs = claimed >= BUSY_BATCH ? 2 * pauseMs : pauseMs;
+        return this.outbox.hasMessagesInFlight ? Math.min(nextPauseMs, MAX_IN_FLIGHT_PAUSE_MS) : nextPauseMs;
       },
       pauseMs,
       minPauseMs: MIN_PAUSE_MS,

@@ -38,10 +38,17 @@ describe('outbox', () => {
     expect([keys(await claim('second')), keys(await claim('third'))]).toEqual([['a'], []]);
   });
 
+  it('T6: waits for the long lease of another relay, although its own lease is short', async () => {
+    await put(fixture.database, 'a');
+    await claim('first', 1, 300_000);
+    const options = { claimant: 'second', limit: 1, leaseMs: 5000, maxLeaseMs: 300_000 };
+    expect(await claimOutbox(fixture.database, options)).toEqual([]);
+  });
+
   it('F74: keeps a renewed claim from other relays, and renews no claim of another relay', async () => {
     await put(fixture.database, 'a', 'b');
     const claimed = await claim('first', 2, -1);
-    await renewOutboxClaims(fixture.database, 'first', ids(claimed.slice(0, 1)), LEASE_MS);
+    await renewOutboxClaims(fixture.database, 'first', ids(claimed.slice(0, 1)), LEASE_MS / 2);
     expect(keys(await claim('second', 2, -1))).toEqual(['b']);
     await renewOutboxClaims(fixture.database, 'first', ids(claimed), LEASE_MS);
     expect(keys(await claim('third'))).toEqual(['b']);

@@ -23,7 +23,7 @@ import { FIRST_MESSAGE, OUTBOX_CHANNEL } from './outbox-channel.ts';
 const CLAIM_LOCK = 7_345_002;
 /** By default, brokers refuse a record whose timestamp is more than an hour ahead. */
 const MAX_AHEAD_MS = 55 * 60_000;
-/** A claim or a pause that ends this much later than a new lease was set while the clock was ahead, and is void (T34). */
+/** A claim or a pause that ends this much later than the longest lease was set while the clock was ahead, and is void (T34). */
 const LEASE_MARGIN_MS = 60_000;
 /** A claim ends with the message that exceeds this, because the halls of a season would not fit into the relay's memory. */
 const MAX_CLAIM_BYTES = 4 * 1024 * 1024;
@@ -105,6 +105,8 @@ export interface ClaimOptions {
   readonly limit: number;
   /** The relay must renew a claim whose messages take longer. */
   readonly leaseMs: number;
+  /** The longest lease that any relay may have. Default: `leaseMs`. */
+  readonly maxLeaseMs?: number;
   readonly exceptTopics?: readonly string[];
   /**
    * The latest `publishedUntil` that the relay knows of. Nothing is claimed if the database has an earlier one, because
@@ -121,13 +123,13 @@ export interface ClaimOptions {
  * not see it.
  */
 export async function claimOutbox(database: BookingDatabase, options: ClaimOptions): Promise<OutboxMessage[]> {
-  const { claimant, limit, leaseMs, exceptTopics = [], seen } = options;
+  const { claimant, limit, leaseMs, maxLeaseMs = leaseMs, exceptTopics = [], seen } = options;
   let stamp: Pick<OutboxMessage, 'timestamp'> | undefined = {};
   const claimed = await inTransaction(database, async (transaction) => {
     await sql`SELECT pg_advisory_xact_lock(${CLAIM_LOCK})`.execute(transaction);
     if (seen !== undefined) [stamp] = (await transaction.executeQuery(raisePublishedUntil(transaction, seen))).rows;
     if (stamp === undefined) return { rows: [] };
-    const horizonMs = leaseMs + LEASE_MARGIN_MS;
+    const horizonMs = maxLeaseMs + LEASE_MARGIN_MS;
     return transaction.executeQuery(claim(transaction, claimant, limit, leaseMs, horizonMs, exceptTopics));
   });
   return claimed.rows
