@@ -47,6 +47,7 @@ it.each([
   ['session-timeout: 9', 'from 500ms'],
   ['threshold: failedBuyerShare<1', 'write 1% or 100%'],
   ['threshold: failedBuyerShare<0.5', 'write 0.5% or 50%'],
+  ['threshold: failedBuyerShare<0.1', 'write 0.1% or 10%'],
   ['threshold: failedBuyerShare<5', 'write 5%'],
   ['mix: [pairs=0, pairs=1]', 'has "pairs" twice'],
   ['seconds: [5, 10]', 'cannot be used with --fans'],
@@ -73,6 +74,7 @@ it.each([
   ['session-timeout: 9000', 'session-timeout: 9s'],
   ['replica-distance: two-regions', 'replica-distance: 30ms'],
   ['stages: 1m:20/s; 500ms:20–2', 'stages: [60s:20, 0.5s:20-2]'],
+  ['threshold: [failedBuyerShare<0.01, failedShare<=0]', 'threshold: [failedBuyerShare<1%, failedShare<=0%]'],
   ['threshold: p99Ms < 2, failedBuyerShare<7 %', 'threshold: [p99Ms<2ms, failedBuyerShare<7%]'],
 ])('the file of a run has %j as %j', (line, expected) => {
   const { file = '' } = plan(withOption(line)).load ?? {};

@@ -121,11 +121,11 @@ export function parseThreshold(text: string): Threshold {
   return { name, operator: operator as Threshold['operator'], limit };
 }
 
-/** Without a percent sign, `0.5` may be half a percent or half of all. */
+/** A bare `0.01` is a fraction, as in k6 and in the JSON. From `0.1` on, a bare number is also a common percentage. */
 function parseShare(text: string): number {
   if (text.endsWith('%')) return parseNumber(text.slice(0, -1), { min: 0, max: 100 }) / 100;
   const share = parseNumber(text, { min: 0, max: 100 });
-  if (share === 0) return share;
+  if (share < 0.1) return share;
   throw invalid(text, 'needs a percent sign', `write ${text}%${share <= 1 ? ` or ${numberText(100 * share)}%` : ''}`);
 }
 
