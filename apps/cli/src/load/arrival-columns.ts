@@ -9,6 +9,11 @@ const TIMES = Object.keys(UNITS_MS) as TimeHeading[];
 const AMOUNTS = ['count', 'rate'] as const;
 /** Also with separators of thousands, a currency or a unit. */
 const NUMBER = /^[+-]?\p{Sc}?\d{1,20}([.,\s'’_]\d{3}){0,6}([.,]\d+)?(e[+-]?\d+|\s?[\p{L}\p{Sc}%/]{1,5})?$/iu;
+/** A whole cell such as `2026-05-01`, `1.5.26`, `20260501` or `May 1, 2026`. A spreadsheet can add the time 00:00. */
+const DATE =
+  /^(\d{4}([/.-])\d\d?\2\d\d?|\d\d?([/.-]) ?\d\d?\3 ?(\d\d){1,2}|20\d\d[01]\d[0-3]\d|(\d\d?[/. -]+\p{L}{3,9}|\p{L}{3,9} \d\d?)[/., -]+\d{4})([T ]00:00(:00)?)?$/u;
+/** A time with a year, or one that counts from 1970. */
+const DATED_TIME = /\d{4}.*:|\d[/.-]\d\d?[/.-]\d.*:|^\d{10}/;
 const TIME_HINT = 'name the column of the times "time", or "ms", "minute" or "hour" for numbers in that unit';
 const AMOUNT_HINT = 'name a column "rate" if it has buyers per second, or "count" if it has the buyers of each row';
 
@@ -48,6 +53,12 @@ export function columnsOf(header: readonly string[], rows: readonly (readonly st
   if (time.index < 0 && amount.index < 0) refuse(all, 'cannot be read', `${TIME_HINT}; ${AMOUNT_HINT}`);
   const mayBeTimes = time.index < 0 ? others.filter((index) => valuesOf(index).length > 0) : [];
   if (mayBeTimes.length > 0) refuse(mayBeTimes, 'may have the times', `${TIME_HINT}, or delete the other columns`);
+  // Without their dates, the times of different days would be added up, or played in the wrong order.
+  const lacksDates = date.index < 0 && valuesOf(time.index).some((value) => !DATED_TIME.test(value));
+  const hasDates = (values: readonly string[]): boolean =>
+    values.every((value) => DATE.test(value)) && new Set(values).size > 1;
+  const dates = lacksDates ? others.filter((index) => hasDates(valuesOf(index))) : [];
+  if (dates.length > 0) refuse(dates, 'may have the dates of the times', 'name such a column "date", or delete it');
   const hasNumbers = (values: readonly string[]): boolean =>
     values.filter((value) => NUMBER.test(value)).length > values.length / 2;
   const numbers = amount.index < 0 ? others.filter((index) => index !== date.index && hasNumbers(valuesOf(index))) : [];

@@ -25,6 +25,8 @@ it.each([
   'time;date;count\n11:59:59 PM;2026/5/1;2\n12:00:00 AM;2026/5/2;0\n12:00:01 AM;2026/5/2;1\n',
   'time\n[31/Oct/2026:23:59:59 +0000]\n[01/Nov/2026:00:59:59 +0100]\n[01/Nov/2026:00:00:01 +0000]\n',
   'date,time,count\n"May 31, 2026",23:59:59,2\n1 June 2026,00:00:00,0\n1 June 2026,00:00:01,1\n',
+  'day,time,count\n2026-05-01,10:00:00,2\n2026-05-01,10:00:01,0\n2026-05-01,10:00:02,1\n',
+  'time,concert\n2026-05-01 10:00:00,2026-09-01\n2026-05-01 10:00:00,2026-09-02\n2026-05-01 10:00:02,2026-09-01\n',
   'ms,count\n0,2\n1000,0\n2000,1\n',
 ])('L4 reads the arrivals of %j', (text) => {
   expect(parse(text)).toEqual(twoNoneOne);
@@ -123,6 +125,10 @@ it.each([
   ['time,count\n46400.4166666667,5\n', 'saved as a number of days'],
   ['second,count\n0,5\n10,5\n', 'line 1: the column "second" may have the times'],
   ['date,count\n2026-05-01 10:00,5\n', 'line 1: the column "date" may have the times'],
+  ['day,time,count\n2026-05-01,10:00,5\n2026-05-02,10:00,5\n', 'line 1: the column "day" may have the dates'],
+  ['Datum;time\n01.05.26;18:00:00\n02.05.26;09:00:00\n', 'the column "Datum" may have the dates'],
+  ['day,hour,rate\n20260501,18,5\n20260502,9,5\n', 'the column "day" may have the dates'],
+  ['time,on\n18:00,"May 1, 2026"\n09:00,2 May 2026\n', 'the column "on" may have the dates'],
   ['hour,minute,count\n10,0,5\n10,1,5\n', 'line 1: the columns "hour", "minute" have the same purpose'],
   ['time,count,rate\n0,50,5\n', 'line 1: the columns "count", "rate" have the same purpose'],
   ['time,shoppers\n10:00,50\n10:01,70\n', 'line 1: the column "shoppers" may have numbers of buyers'],
