@@ -1,7 +1,7 @@
 // @module-tag long
 /** A payment during an outage, and one that its buyer leaves. */
 import { BookingError, galaPlan, type ShopServerOptions } from '@seatlog/web/testing';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { basketSeats, chooseSeats, confirmation, heldFor, pay, secondsLeft } from './shop-page.ts';
@@ -9,11 +9,14 @@ import { basketSeats, chooseSeats, confirmation, heldFor, pay, secondsLeft } fro
 const ORDERS = '**/events/*/reservations';
 const poll = { timeout: 60_000 };
 
-/** Holds a seat on a page with a clock that the test can advance. `orders` has the key of each order that the page sends. */
-async function holdSeat(options?: ShopServerOptions) {
+/**
+ * Holds a seat on a page with a clock that the test can advance. `orders` has the key of each order that the page sends.
+ * That clock hides a reload from the page, so a test of a reload needs the real one.
+ */
+async function holdSeat(options?: ShopServerOptions, clock: 'fake' | 'real' = 'fake') {
   const shop = await startShop(options);
   const page = await openPage('about:blank');
-  await page.clock.install();
+  if (clock === 'fake') await page.clock.install();
   const orders: string[] = [];
   page.on('request', (request) => {
     const key = request.headers()['idempotency-key'];
@@ -133,7 +136,7 @@ describe('a payment', { tags: 'chromium' }, () => {
   });
 
   it('W29: asks before it repeats an order without a response, also after a reload, and keeps its key', async () => {
-    const { shop, page, orders } = await holdSeat();
+    const { shop, page, orders } = await holdSeat({}, 'real');
     await page.route(ORDERS, () => {});
     await Promise.all([page.waitForRequest(ORDERS), pay(page)]);
     await page.goto(`${shop.url}/tickets`);
@@ -147,6 +150,29 @@ describe('a payment', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Continue the payment' }).click();
     await confirmation(page).waitFor();
     expect(orders).toEqual([orders[0], orders[0]]);
+  });
+
+  it('W29: is not sent again by a reload after its buyer has stopped it during a request', async () => {
+    const { page, orders } = await holdSeat({}, 'real');
+    await refuseOrders(page, 'SEAT_LOCK_UNAVAILABLE');
+    await page.route(ORDERS, (route) => (orders.length === 1 ? route.fallback() : undefined));
+    await pay(page);
+    await expect.poll(() => orders.length, poll).toBe(2);
+    await page.getByRole('button', { name: 'Stop trying' }).click();
+    await page.reload();
+    await page.getByText('If you continue, you pay €95 once').waitFor();
+    expect(orders).toHaveLength(2);
+  });
+
+  it('W29: is not sent again if the device has slept during a request', async () => {
+    const { page, orders } = await holdSeat();
+    const sent = Promise.withResolvers<Route>();
+    await page.route(ORDERS, sent.resolve, { times: 1 });
+    const [route] = await Promise.all([sent.promise, pay(page)]);
+    await page.clock.fastForward('02:30');
+    await route.abort();
+    await page.getByText('If you continue, you pay €95 once').waitFor();
+    expect(orders).toHaveLength(1);
   });
 
   it('W29: shows the ticket of an order that went through after its buyer had left', async () => {

@@ -87,8 +87,10 @@ export async function sendAttempt(payment: Payment, first: Attempt, readToken: R
   void keepHeld(basket, holds, payment.state, retries.signal);
   try {
     for (let attempt = first; ;) {
+      const sentAt = Date.now();
       const retry = await sendOnce(payment, attempt);
       if (retry === null) return;
+      stopAfterSleep(retries, sentAt);
       const { reply } = retry;
       attempt = retry.attempt;
       const needsToken = hasEndedAttempt(reply.problem) && attempt.request.payment !== undefined;
@@ -169,8 +171,8 @@ function prepareRetry(payment: Payment, sent: Attempt, reply: Failure, requestCo
   const isUnknown = failure === 'unknown' || waitsForBank;
   const attempt = { ...sent, isUnknown, waitsForBank, requestCount: isEnded ? 0 : requestCount };
   browserStorage.setItem(counterOf(attempt), String(attempt.requestCount));
-  // A reload must not send a card token that is used up.
-  saveAttempt(payment.eventId, attempt, isEnded ? undefined : Date.now());
+  // A reload must not send a card token that is used up, or continue an attempt that the buyer has stopped.
+  saveAttempt(payment.eventId, attempt, isEnded || payment.retries.signal.aborted ? undefined : Date.now());
   const { retryAfterMs, problem } = reply;
   payment.state.value = {
     type: 'waiting',
@@ -181,7 +183,7 @@ function prepareRetry(payment: Payment, sent: Attempt, reply: Failure, requestCo
   return { attempt, reply, isOutage: failure === 'retry' };
 }
 
-/** Ends early if the retries are stopped. Stops them if the device has slept, because its buyer has left. */
+/** Ends early if the retries are stopped. */
 async function awaitRetry(retries: AbortController, ms: number): Promise<void> {
   const dueAt = Date.now() + ms;
   await new Promise<void>((resolve) => {
@@ -192,7 +194,12 @@ async function awaitRetry(retries: AbortController, ms: number): Promise<void> {
     retries.signal.addEventListener('abort', wake);
     setTimeout(wake, retries.signal.aborted ? 0 : ms);
   });
-  if (Date.now() - dueAt > MAX_IDLE_MS) retries.abort();
+  stopAfterSleep(retries, dueAt);
+}
+
+/** A device that has slept has lost its buyer. No request takes that long, because its timeout is shorter. */
+function stopAfterSleep(retries: AbortController, since: number): void {
+  if (Date.now() - since > MAX_IDLE_MS) retries.abort();
 }
 
 /** Leaves the decision about an attempt to the buyer. Nothing that this sends can pay. */

@@ -136,7 +136,7 @@ function NextStep({ basket, payment, amount, isHeld, isInDoubt }: NextStepProps)
   const state = payment.state.value;
   if (state.type === 'unfinished') return <Unfinished payment={payment} />;
   if (state.type === 'waiting')
-    return <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} onStop={() => payment.retries.abort()} />;
+    return <Waiting state={state} isHeld={isHeld} isInDoubt={isInDoubt} onStop={() => payment.stop()} />;
   const isSending = state.type === 'sending';
   const isFree = basket.total.value === 0;
   return (

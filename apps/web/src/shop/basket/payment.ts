@@ -78,18 +78,23 @@ export class Payment {
     if (state.type === 'ready' && state.problem !== null) this.state.value = { type: 'ready', problem: null };
   }
 
-  /** Stops repeating requests because the visitor has left the page. */
-  close(): void {
-    this.isClosed = true;
+  /** Stops repeating requests. A reload does not continue the attempt either, even while its last request is in flight. */
+  stop(): void {
     this.retries.abort();
-    removeEventListener('pagehide', this.#onPageHide);
     const saved = readAttempt(this.eventId);
     if (saved !== null) saveAttempt(this.eventId, saved);
   }
 
+  /** The visitor has left the page. */
+  close(): void {
+    this.isClosed = true;
+    this.stop();
+    removeEventListener('pagehide', this.#onPageHide);
+  }
+
   /** The browser keeps the page for *Back*, and would continue its timers then. */
   readonly #onPageHide = ({ persisted }: PageTransitionEvent): void => {
-    if (persisted) this.retries.abort();
+    if (persisted) this.stop();
   };
 }
 
