@@ -320,6 +320,7 @@ describe('the waiting room', { tags: ['chromium', 'long'] }, () => {
       patience: 10,
       'warm-up': 0,
       think: 0,
+      provider: 'in-process',
     } as const;
     const venue = { ...club, seatIds: [club.openingSeatId, ...club.seatIds] };
     const venues = { 'warm-up': venue, measurement: venue };
