@@ -18,6 +18,16 @@ it('the file of a run repeats its service, from any folder', () => {
   expect(plan(load?.file ?? '').plan.load).toEqual(load);
 });
 
+it.each([
+  ['', 'in-process'],
+  ['payments: true\n', 'simulated'],
+])('lets a process have the name payments, in a study with %j', (option, provider) => {
+  const { load, cells } = plan(`${STUDY.replace('worker:', 'payments:')}${option}fault: kill:payments@1s`).plan;
+  expect(load?.service?.commands).toEqual({ api: 'npm start', payments: 'npm run worker' });
+  expect(cells[0]?.settings).toMatchObject({ provider });
+  expect(plan(load?.file ?? '').plan.load).toEqual(load);
+});
+
 it('gives a service the provider and several seats only if its study asks for them', () => {
   const paying = plan(
     `${STUDY}payments: true\ntopic: orders\nresults-topic: results\nmix: { fours: 0.2 }\nfault: [provider-outage, kill-provider]`,
@@ -48,6 +58,7 @@ it.each([
   ['worker:', 'redis:', /line 2: a process cannot have the name/],
   ['worker:', 'api-2:', /line 2: a process cannot have the name/],
   ['worker:', 'topic:', /line 2: topic is not a command/],
+  [/worker: [^}]*/, 'payments: true', /line 2: payments is not a command/],
   [/driver: .*/, '', /service needs a driver/],
   [/service: .*/, '', /--driver needs a service/],
 ])('refuses a study in which %s is "%s"', (from, to, message) => {

@@ -91,6 +91,12 @@ function textOf(yaml: YamlFile, scalar: unknown, owner: unknown, what: string): 
   return text;
 }
 
+/** `payments` is an option, and also the usual name of a process. Its value tells them apart. */
+function isMisplacedOption(name: string, value: string): boolean {
+  if (name === 'payments') return /^(true|false|yes|no|y|n|on|off|enabled|disabled|1|0)$/i.test(value);
+  return Object.hasOwn(RUN_OPTIONS, name) || ['workers', 'setup'].includes(name);
+}
+
 function serviceOf(yaml: YamlFile, { key, value }: Pair): Service {
   const pairs = pairsOf(
     yaml,
@@ -100,7 +106,8 @@ function serviceOf(yaml: YamlFile, { key, value }: Pair): Service {
   );
   const texts = pairs.map((pair, index) => {
     if (index === MAX_COMMANDS) throw yaml.invalid(pair.key, `a service has at most ${MAX_COMMANDS} commands`);
-    if (Object.hasOwn(RUN_OPTIONS, pair.name) || ['workers', 'setup'].includes(pair.name))
+    const text = textOf(yaml, pair.value, pair.key, pair.name);
+    if (isMisplacedOption(pair.name, text))
       throw yaml.invalid(
         pair.key,
         `${pair.name} is not a command of a service`,
@@ -112,7 +119,7 @@ function serviceOf(yaml: YamlFile, { key, value }: Pair): Service {
         `a process cannot have the name ${quoted(pair.name)}`,
         'use small letters, digits and dashes, and not the name of a server',
       );
-    return [pair.name, textOf(yaml, pair.value, pair.key, pair.name)] as const;
+    return [pair.name, text] as const;
   });
   const { folder = '.', ...commands } = Object.fromEntries(texts);
   if ('api' in commands) return { folder, commands };
