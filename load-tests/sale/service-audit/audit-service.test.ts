@@ -55,7 +55,7 @@ function createShop(mistake: string) {
   return { order, statuses, books };
 }
 
-async function audit(mistake: string, parts: Partial<Service> = {}) {
+async function audit(mistake: string, parts: Partial<Service> = {}, lastCard: CardKind = 'capture_fails') {
   const [shop, purchases, clock] = [createShop(mistake), new Purchases(), { monotonic: () => 0 }];
   const { signal } = new AbortController();
   const order = async (purchase: Purchase): Promise<OrderResult> => {
@@ -80,7 +80,7 @@ async function audit(mistake: string, parts: Partial<Service> = {}) {
     ['ann', [1, 2], 'ok'],
     ['bob', [3, 2], 'ok'],
     ['cy', [4], 'declined'],
-    ['di', [5, 6], 'capture_fails'],
+    ['di', [5, 6], lastCard],
   ];
   for (const buyer of buyers) await sale.place(purchaseOf(...buyer));
   sale.orders = sale.ownOrders.splice(0);
@@ -131,4 +131,16 @@ it('L29 names what it could not check', async () => {
   expect(unchecked).toMatch(
     /"topic".*\n.*the outbox.*\n.*the money, and the reason for 1 cancellation.*\n.*"group".*\n.*simultaneous.*\n.*free again/,
   );
+});
+
+it('L29 names the compensation as not checked only if no capture failed', async () => {
+  expect((await audit('never compensates', {}, 'ok')).unchecked).toContain('the compensation');
+  for (const mistake of ['none', 'never compensates'])
+    expect((await audit(mistake)).unchecked).not.toContain('the compensation');
+});
+
+it('L29 names the mistakes of an outbox that the test cannot provoke', async () => {
+  const parts = { resultsTopic: 'results' };
+  expect((await audit('none', parts)).unchecked).toMatch(/a relay that skips a row.*\n.*share one transaction/);
+  expect((await audit('none')).unchecked).not.toMatch(/a relay that skips a row|share one transaction/);
 });

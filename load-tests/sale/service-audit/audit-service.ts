@@ -12,7 +12,7 @@ import { holdCommit } from './held-commit.ts';
 import { watchMoney } from './money.ts';
 import { OrderLog } from './order-log.ts';
 import { race } from './races.ts';
-import { readAgain } from './read-again.ts';
+import { killsWorker, readAgain } from './read-again.ts';
 import { resell } from './resale.ts';
 import { checkResponses } from './responses.ts';
 import { Results } from './results.ts';
@@ -79,8 +79,9 @@ export async function auditService(
   };
 }
 
-/** What no check can see. */
-function limitsOf({ started, readBooks, resultsTopic }: Service): Findings {
+/** What no check of this test can see. */
+function limitsOf(service: Service): Findings {
+  const { started, readBooks, resultsTopic } = service;
   const consumers = started ? 'consumers without a group' : 'other consumers';
   return {
     unchecked: [
@@ -88,6 +89,11 @@ function limitsOf({ started, readBooks, resultsTopic }: Service): Findings {
         'a record that the consumer of the payments reads twice, and requests that the provider has refused, such as a second capture of one payment',
       resultsTopic !== undefined &&
         `the sequence of the records in ${resultsTopic}, and anything in them but the order and its status`,
+      resultsTopic !== undefined &&
+        'a relay that skips a row of the outbox which commits after a later row. That shows only by chance, with several "workers" and a "work-per-seat"',
+      resultsTopic !== undefined &&
+        !killsWorker(service) &&
+        'whether a decision and its row in the outbox share one transaction. That needs a fault that kills a worker',
       `what the database holds, ${consumers}, a crash at any other moment, and a key that is reused for another order. The test sees an order only through status()`,
     ],
   };

@@ -81,6 +81,11 @@ export function watchMoney({ sale, readBooks }: Service): Watch {
     await sale.refresh(harmed().flatMap(({ buyer }) => buyer.orders));
     const accounts = harmed();
     const hasRejection = sale.allOrders.some(({ status }) => status === 'REJECTED');
+    const hasFailedCapture = sale.buyers.some(
+      ({ card, orders }) =>
+        testCardOf(card).kind === 'capture_fails' &&
+        orders.some(({ status }) => status === 'CONFIRMED' || status === 'CANCELLED'),
+    );
     return {
       violations: Object.entries(HARMS).flatMap(([harm, what]) =>
         aboutBuyers(accounts.filter(({ harms }) => harms.includes(harm as Harm)).map(clauseOf), what),
@@ -90,6 +95,7 @@ export function watchMoney({ sale, readBooks }: Service): Watch {
           'whether the authorized amount is the price of the seats. That needs price() in the driver',
         !hasRejection &&
           'the payment of a rejected order, in a test that had no rejection. After flush-redis, competitors get past the locks',
+        !hasFailedCapture && 'the compensation, in a test in which no capture failed. That needs more buyers',
       ],
       // Nothing can undo a second capture.
       open: accounts.flatMap(({ buyer, harms }) => (harms.includes('twice') ? [] : buyer.name)),
