@@ -93,7 +93,7 @@ function limitsOf(service: Service): Findings {
         'a relay that skips a row of the outbox which commits after a later row. That shows only by chance, with several "workers" and a "work-per-seat"',
       resultsTopic !== undefined &&
         !killsWorker(service) &&
-        'whether a decision and its row in the outbox share one transaction. That needs a fault that kills a worker',
+        'whether a decision and its row in the outbox share one transaction, in a test in which no fault killed a worker',
       `what the database holds, ${consumers}, a crash at any other moment, and a key that is reused for another order. The test sees an order only through status()`,
     ],
   };
