@@ -146,6 +146,8 @@ export class GroupHarness {
         if (this.#isHolding) this.#held.push(effect);
         else this.#completeAppend(effect, 0);
         return;
+      case 'watch-member':
+        return;
       case 'log':
         this.logLines.push(effect.message);
     }
