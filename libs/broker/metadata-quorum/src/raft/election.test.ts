@@ -87,17 +87,18 @@ describe('a voter without a leader', () => {
   });
 
   it.for([
+    ['grants its pre-vote', 'candidate'],
     ['rejects it', 'unattached'],
-    ['is down', 'candidate'],
-    ['is silent', 'candidate'],
+    ['is down', 'unattached'],
+    ['is silent', 'unattached'],
   ])('F24: with an empty log and a majority, waits for the third voter, which %s', ([third, role], { harness }) => {
     harness.startElection();
     const [second, last] = harness.sent('vote').map(({ requestId }) => requestId);
     harness.respondToVote(second!, 0, true);
     expect(harness.role).toBe('prospective');
-    if (third === 'rejects it') harness.respondToVote(last!, 0, false);
-    else if (third === 'is down') harness.step({ type: 'request-failed', requestId: last!, closed: true });
-    else harness.advanceUntil('persist-state');
+    if (third === 'is down') harness.step({ type: 'request-failed', requestId: last!, closed: true });
+    if (third === 'is down' || third === 'is silent') harness.advance(1500);
+    else harness.respondToVote(last!, 0, third === 'grants its pre-vote');
     expect(harness.role).toBe(role);
   });
 
@@ -162,7 +163,7 @@ describe('a voter without a leader', () => {
     for (const { requestId } of harness.sent('vote')) harness.step({ type: 'request-failed', requestId, closed: true });
     expect(harness.role).toBe('prospective');
     harness.advance(20);
-    harness.respondToVote(harness.sent('vote')[0]?.requestId ?? -1, 0, true);
+    for (const { requestId } of harness.sent('vote')) harness.respondToVote(requestId, 0, true);
     expect(harness.role).toBe('candidate');
   });
 

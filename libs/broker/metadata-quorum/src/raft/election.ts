@@ -3,7 +3,7 @@
  * voters whether they would vote for it (KIP-996).
  *
  * Two voters with empty disks are a majority, and would replace the metadata of the third (F24). A voter with an empty
- * log therefore waits for the pre-votes of all voters that it can reach, and gives up if one rejects it.
+ * log therefore needs the pre-votes of all voters. A new cluster has no controller until all its voters are running.
  */
 import { voteRequest } from './quorum-requests.ts';
 import { endOf } from './log-position.ts';
@@ -35,18 +35,12 @@ export class Election<Batch extends LogBatch> {
   get result(): 'open' | 'won' | 'lost' {
     const { majority, voterIds, monotonic } = this.#context;
     if (this.#isWithdrawn) return 'lost';
-    if (this.#needsAllVoters && this.#rejected.size > 0) return 'lost';
-    if (this.#granted.size >= majority) return this.#awaitsVoters ? 'open' : 'won';
+    const needed = this.#needsAllVoters ? voterIds.length : majority;
+    if (this.#granted.size >= needed) return 'won';
     // Unreachable voters may still be starting, so count them out only after a voter has rejected the request.
     const unreachable = this.#rejected.size > 0 ? this.#requests.countUnreachable(1) : 0;
-    const canWin = voterIds.length - this.#rejected.size - unreachable >= majority;
+    const canWin = voterIds.length - this.#rejected.size - unreachable >= needed;
     return canWin && monotonic < this.#deadlineMs ? 'open' : 'lost';
-  }
-
-  get #awaitsVoters(): boolean {
-    const { voterIds, monotonic } = this.#context;
-    const isAnyOpen = this.#granted.size + this.#requests.countUnreachable(1) < voterIds.length;
-    return this.#needsAllVoters && isAnyOpen && monotonic < this.#deadlineMs;
   }
 
   get grantingVoters(): readonly number[] {

@@ -75,6 +75,15 @@ describe('F24, F25: after a crash of all nodes, no record is lost', () => {
     await expectAllRecords(cluster);
   });
 
+  it.each([1, 2])('if two voters with empty disks start long before the intact one, seed %i', async (seed) => {
+    await using cluster = await filled({ seed, voters: BROKERS, settings: SYNCING });
+    crashAll(cluster, [1, 3]);
+    const empty = cluster.start([1, 3]);
+    await cluster.advance(2 * SESSION_MS);
+    await Promise.all([empty, cluster.start([2])]);
+    await expectAllRecords(cluster);
+  });
+
   it('if the power was cut, and all voters start together', async () => {
     await using cluster = await filled({ voters: BROKERS, settings: SYNCING });
     for (const id of BROKERS) cluster.kill(id, 'power');
