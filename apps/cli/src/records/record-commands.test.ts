@@ -33,13 +33,17 @@ describe('produce', () => {
 });
 
 describe('consume', () => {
-  it('outlasts an outage of its coordinator, and commits afterwards', async () => {
+  it('outlasts an outage of its coordinator, and commits afterwards', { tags: 'long' }, async () => {
     const { cluster, ok, run } = await withBroker();
     await ok('produce seats', 'a\n');
-    // Each commit gives up before its first retry.
-    const settings = '-X request.timeout.ms=20000 -X retry.backoff.ms=60000 -X retry.backoff.max.ms=60000';
-    cluster.onRequest('offsetCommit', { fail: 'COORDINATOR_LOAD_IN_PROGRESS', times: 2 });
-    expect(await run(`consume seats -e -G mailer ${settings}`)).toMatchObject({ code: 0, stdout: 'a\n' });
+    // The failures outlast the retries of one commit.
+    const settings = '-X request.timeout.ms=6000 -X retry.backoff.ms=500 -X retry.backoff.max.ms=500';
+    cluster.onRequest('offsetCommit', { fail: 'COORDINATOR_LOAD_IN_PROGRESS', times: 17 });
+    expect(await run(`consume seats -e -G mailer ${settings}`)).toMatchObject({
+      code: 0,
+      stdout: 'a\n',
+      stderr: expect.stringContaining('cannot commit, retrying'),
+    });
     expect(await ok('consume seats -e -G mailer')).toBe('');
   });
 
