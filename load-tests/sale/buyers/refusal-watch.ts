@@ -2,9 +2,9 @@
 import { eventIdOf } from '@seatlog/booking';
 import type { Clock, Timers } from '@seatlog/runtime';
 import type { ApiRequest, ApiResponse, BookingApi, ListedRow, NoResponse } from '@seatlog/shop-client';
+import { plural } from '../../run/statistics/numbers.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import { WRONG_REFUSALS } from '../outcomes/failures.ts';
-import { counted } from '../verdict/outside-check.ts';
 import { RefusalCheck } from './refusal-check.ts';
 
 const READ_INTERVAL_MS = 1000;
@@ -43,7 +43,7 @@ export class RefusalWatch {
     await Promise.all(this.#watches.values());
     const seats = this.#check.freeSeatsRefused().filter((seatId) => !this.#unread.has(eventIdOf(seatId)));
     if (seats.length === 0) return [];
-    return [`In ${counted(seats.length, 'case')}, ${WRONG_REFUSALS.free.explanation}. For example: seat ${seats[0]}.`];
+    return [`In ${plural(seats.length, 'case')}, ${WRONG_REFUSALS.free.explanation}. For example: seat ${seats[0]}.`];
   }
 
   async #watch(eventId: string): Promise<void> {

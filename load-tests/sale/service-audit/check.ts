@@ -2,11 +2,11 @@
 import type { KafkaClient } from '@seatlog/kafka-client';
 import type { SupervisedProcess } from '@seatlog/local-stack';
 import type { BookedPayment } from '@seatlog/payments';
+import { plural } from '../../run/statistics/numbers.ts';
 import type { LoadPlan } from '../../run/plan/load-plan.ts';
 import type { Settings } from '../../run/plan/settings.ts';
 import type { Offsets } from '../observers/group-offsets.ts';
 import type { SeenOrder } from '../observers/order-status.ts';
-import { counted } from '../verdict/outside-check.ts';
 import type { Sale } from './sale.ts';
 
 /** A killed consumer keeps its partitions until its session ends, which takes 45 s with the defaults of Kafka. */
@@ -52,5 +52,5 @@ export const idsOf = (orders: readonly SeenOrder[]): string[] => orders.map(({ o
 
 /** Returns no sentence without a case. Each case is a clause about one buyer. */
 export function aboutBuyers(cases: readonly string[], what: string): string[] {
-  return cases[0] === undefined ? [] : [`${counted(cases.length, 'buyer')} ${what}. For example: ${cases[0]}.`];
+  return cases[0] === undefined ? [] : [`${plural(cases.length, 'buyer')} ${what}. For example: ${cases[0]}.`];
 }

@@ -1,9 +1,9 @@
 /** Every consumer group reaches the end of every partition of its topics. */
 import type { KafkaClient } from '@seatlog/kafka-client';
+import { plural } from '../../run/statistics/numbers.ts';
 import { readToEnd } from '../../faults/checks/read-to-end.ts';
 import { sum } from '../../run/statistics/sum.ts';
 import { lagOf, nextOffsetOf, type Position, readPositions } from '../observers/group-offsets.ts';
-import { counted } from '../verdict/outside-check.ts';
 import { type Earlier, type Findings, hadFault, type Service } from './check.ts';
 import { storyOf } from './sale.ts';
 import { searchFor, type TextRecord, textRecordOf } from './topic-records.ts';
@@ -99,6 +99,6 @@ export class Groups {
     const [buyer] = searchFor(this.#service.sale.buyers)(next?.text ?? '');
     const story = buyer ? `, where ${storyOf(buyer)}` : '';
     const example = next ? ` For example: ${next.place} of ${topic}${story}.` : '';
-    return `The group ${id} left ${counted(sum(behind.map(lagOf)), 'record')} uncommitted.${example}`;
+    return `The group ${id} left ${plural(sum(behind.map(lagOf)), 'record')} uncommitted.${example}`;
   }
 }

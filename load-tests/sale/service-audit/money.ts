@@ -4,8 +4,9 @@
  */
 import { judgePayment } from '@seatlog/audit';
 import { type BookedPayment, testCardOf } from '@seatlog/payments';
+import { plural } from '../../run/statistics/numbers.ts';
 import { mayHaveUnknownOrder } from '../buyers/purchases.ts';
-import { counted, hasEnded } from '../verdict/outside-check.ts';
+import { hasEnded } from '../verdict/outside-check.ts';
 import { aboutBuyers, type Findings, type Service, type Watch } from './check.ts';
 import { type Buyer, storyOf } from './sale.ts';
 
@@ -106,6 +107,6 @@ export function watchMoney({ sale, readBooks }: Service): Watch {
 }
 
 function withoutBooks(cancelled: number): Findings {
-  const why = cancelled > 0 ? `, and the reason for ${counted(cancelled, 'cancellation')}` : '';
+  const why = cancelled > 0 ? `, and the reason for ${plural(cancelled, 'cancellation')}` : '';
   return { unchecked: [`the money${why}. That needs "service" and "payments"`] };
 }

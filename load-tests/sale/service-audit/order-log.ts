@@ -1,5 +1,6 @@
 /** The topic of the orders has a record of each accepted order. */
-import { counted, nameOf, sentence } from '../verdict/outside-check.ts';
+import { plural } from '../../run/statistics/numbers.ts';
+import { nameOf, sentence } from '../verdict/outside-check.ts';
 import { type Findings, idsOf, type Service } from './check.ts';
 import { followTopic, searchFor } from './topic-records.ts';
 
@@ -45,7 +46,7 @@ export class OrderLog {
     const isShort = this.#count < length;
     return {
       violations: isShort
-        ? [`${topic} has ${counted(this.#count, 'record')} for ${counted(length, 'accepted order')}.`]
+        ? [`${topic} has ${plural(this.#count, 'record')} for ${plural(length, 'accepted order')}.`]
         : [],
       unchecked: [
         `which orders ${topic} has. Its records were only counted, because none contains a key, a buyer or a long id`,

@@ -1,6 +1,7 @@
 /** A key gets one order, an order belongs to one buyer, and no free seat is refused. */
+import { plural } from '../../run/statistics/numbers.ts';
 import { WRONG_REFUSALS } from '../outcomes/failures.ts';
-import { counted, sentence } from '../verdict/outside-check.ts';
+import { sentence } from '../verdict/outside-check.ts';
 import type { Findings, Service } from './check.ts';
 import { isBuyerOfCheck } from './sale.ts';
 
@@ -16,7 +17,7 @@ export function checkResponses({ sale, started }: Service): Findings {
     const cases = purchases.filter(({ wrongRefusal }) => wrongRefusal === mistake);
     if (cases[0] === undefined) return [];
     const example = `${cases[0].buyer} ordered seat ${cases[0].seats.join(' and ')}`;
-    return `In ${counted(cases.length, 'case')}, ${WRONG_REFUSALS[mistake].explanation}. For example: ${example}.`;
+    return `In ${plural(cases.length, 'case')}, ${WRONG_REFUSALS[mistake].explanation}. For example: ${example}.`;
   });
   const unanswered = purchases.filter(({ response }) => response === 'none').length;
   return {
@@ -27,7 +28,7 @@ export function checkResponses({ sale, started }: Service): Findings {
     ],
     unchecked: [
       unanswered > 0 &&
-        `whether an order was stored, or a card was charged, for ${counted(unanswered, 'buyer')} who got an error and no id`,
+        `whether an order was stored, or a card was charged, for ${plural(unanswered, 'buyer')} who got an error and no id`,
     ],
   };
 }

@@ -2,8 +2,9 @@
  * The transactional outbox: the topic of the results has a record of each decided order, and no record announces what the
  * service has not stored.
  */
+import { plural } from '../../run/statistics/numbers.ts';
 import type { SeenOrder } from '../observers/order-status.ts';
-import { counted, hasEnded, nameOf, sentence } from '../verdict/outside-check.ts';
+import { hasEnded, nameOf, sentence } from '../verdict/outside-check.ts';
 import { expectedLoss } from '../verdict/sale-verdict.ts';
 import { aboutBuyers, type Earlier, type Findings, idsOf, type Service } from './check.ts';
 import { type Buyer, storyOf } from './sale.ts';
@@ -102,7 +103,7 @@ export class Results {
       ],
       unchecked: [
         vague.length > 0 &&
-          `what ${topic} announces for ${counted(vague.length, 'order')}, whose records contain no status`,
+          `what ${topic} announces for ${plural(vague.length, 'order')}, whose records contain no status`,
       ],
       open: [...idsOf(missing), ...unfounded.map(({ buyer }) => buyer.name)],
     };

@@ -2,6 +2,7 @@
 import { eventIdOf } from '@seatlog/booking';
 import { type Clock, systemClock, systemSleep } from '@seatlog/runtime';
 import { type BookingApi, isTerminal, type ListedRow, seatIdsIn } from '@seatlog/shop-client';
+import { plural } from '../../run/statistics/numbers.ts';
 import { type Expectation, MAX_EXAMPLES, type Outcome } from '../../run/verdict.ts';
 import { readInto, type ReadStatus, type SeenOrder } from '../observers/order-status.ts';
 import { explain, reasonOf } from '../outcomes/failures.ts';
@@ -32,11 +33,10 @@ const isUnknown = ({ status }: SeenOrder): boolean => status === 'UNKNOWN';
 const isRevoked = ({ wasConfirmed, status }: SeenOrder): boolean =>
   wasConfirmed === true && ['PENDING', 'REJECTED', 'DECLINED'].includes(status);
 export const nameOf = ({ orderId, seatIds }: SeenOrder): string => `order ${orderId} for seat ${seatIds.join(' and ')}`;
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Returns no sentence if nothing was found. */
 export function sentence(found: readonly SeenOrder[], what: string, example: LossOf = nameOf): string[] {
-  return found[0] ? [`${counted(found.length, 'order')} ${what}. For example: ${example(found[0])}.`] : [];
+  return found[0] ? [`${plural(found.length, 'order')} ${what}. For example: ${example(found[0])}.`] : [];
 }
 
 interface ReadLimits {
