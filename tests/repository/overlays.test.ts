@@ -201,6 +201,7 @@ describe('a variable of the reference takes effect, or the start says that it is
       'MAP_URL',
       'PAYMENT_SIMULATOR_PUBLIC_URL',
       'REDIS_URL',
+      'SEATLOG_COMMAND',
       'SHOP_URL',
     ]);
   });

@@ -300,9 +300,9 @@ describe('startStack', () => {
     const folder = folderOfTest();
     const dataDirectory = join(folder, 'stack');
     const caller = new AbortController();
-    const createTopics = (): Promise<void> => {
+    const createTopics = async (): Promise<void> => {
+      await expect.poll(() => pidsIn(dataDirectory)).not.toEqual([]);
       caller.abort(new Error('not needed'));
-      return done();
     };
     const options = { ...withSteps(dataDirectory, { createTopics }), signal: caller.signal };
     await expect(startStack(options)).rejects.toThrow('not needed');
