@@ -1,7 +1,7 @@
 // @module-tag long
 /** A payment during an outage, and one that its buyer leaves. */
 import { BookingError, galaPlan, type ShopServerOptions } from '@seatlog/web/testing';
-import type { Page, Route } from 'playwright-core';
+import type { Page, Request, Route } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage, startShop, useBrowser } from './browser.ts';
 import { basketSeats, chooseSeats, confirmation, heldFor, pay, secondsLeft } from './shop-page.ts';
@@ -25,6 +25,19 @@ async function holdSeat(options?: ShopServerOptions, clock: 'fake' | 'real' = 'f
   await page.goto(`${shop.url}/hall/spring-gala`);
   await chooseSeats(page, 'A-4-18');
   return { shop, page, orders };
+}
+
+/** Returns a function that advances the clock unless an order or a hold is in flight, which would time out. */
+function advanceBetweenRequests(page: Page) {
+  const inFlight = new Set<Request>();
+  page.on('request', (request) => /\/(reservations|baskets?)\b/.test(request.url()) && inFlight.add(request));
+  page.on('requestfinished', (request) => inFlight.delete(request));
+  page.on('requestfailed', (request) => inFlight.delete(request));
+  return async (time: string) => {
+    // The page reports its latest requests before it responds.
+    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(resolve)));
+    if (inFlight.size === 0) await page.clock.fastForward(time);
+  };
 }
 
 function refuseOrders(page: Page, code: string, retryAfter = '0.01') {
@@ -86,11 +99,12 @@ describe('a payment', { tags: 'chromium' }, () => {
 
   it('W28: goes on if the hold lasts longer on the server than on the page', async () => {
     const { page, orders } = await holdSeat();
+    const advance = advanceBetweenRequests(page);
     await page.route(/extension$/, (route) => route.abort());
     await refuseOrders(page, 'RESERVATION_NOT_WRITTEN', '30');
     await pay(page);
     // Only the page's clock advances.
-    await expect.poll(() => page.clock.fastForward('00:30').then(() => orders.length), poll).toBeGreaterThan(10);
+    await expect.poll(() => advance('00:30').then(() => orders.length), poll).toBeGreaterThan(10);
   });
 
   it('W28: can be stopped during an outage', async () => {

@@ -305,6 +305,10 @@ it('reports every group of the sale that stalls, and one that has no consumer al
   const read = () => app.get(LagService).read(AbortSignal.timeout(WAIT.timeout));
   expect((await read()).map(({ group }) => group)).not.toContain('event-statistics');
   await Promise.all([commit('event-statistics', 6), commit('seat-states', 6), commit('seat-map', 7), commit(GROUP, 7)]);
+  // The refund of another test would make this group stall on a slow machine.
+  const refunds = { topic: refundEvents.name, partition: 0 };
+  const [end] = await client.admin().listOffsets([refunds], 'latest');
+  await client.admin().commitOffsets('seat-map', [{ ...refunds, offset: end?.offset ?? 0 }]);
   await using member = client.consumer({ groupId: GROUP, topics: [reservationEvents] });
   member.batches();
   await expect.poll(() => member.health().state, WAIT).toBe('stable');
