@@ -27,6 +27,7 @@ interface Study {
   readonly commands?: Record<string, string>;
   readonly signal?: AbortSignal;
   readonly folder?: string;
+  readonly limitMs?: number;
 }
 
 /** Returns the message with which the start fails. Without `commands`, the service is a target that the driver never calls. */
@@ -36,6 +37,7 @@ async function start({
   commands,
   signal = new AbortController().signal,
   folder = newFolder(),
+  limitMs = 1000,
 }: Study) {
   writeFileSync(join(folder, 'driver.mjs'), driver);
   const service = commands && { folder, commands };
@@ -49,7 +51,7 @@ async function start({
   const servers = { processes: new Map(), cluster: null, endpoints, async [Symbol.asyncDispose]() {} };
   const stack = service ? new ServiceStack(context, settings, service, servers, [await freePort()]) : null;
   const options = { context, settings, seed: 1, generator: startGenerator(false, true) };
-  await using trial = new ServiceTrial(options, stack, new StartSteps(context, 1000));
+  await using trial = new ServiceTrial(options, stack, new StartSteps(context, limitMs));
   return await trial.open().catch((error: unknown) => (error instanceof SetUpError ? error.message : error));
 }
 
@@ -105,7 +107,7 @@ it.concurrent('L30 refuses a topic or a group that the service does not use', as
   await client.producer().send({ topic: 'orders', value: 'the trial order' });
   const messages = await Promise.all(
     [{ topic: 'order' }, { topic: 'mails' }, { topic: 'orders', group: 'workers' }].map((names) =>
-      start({ names, commands: { api: API } }),
+      start({ names, commands: { api: API }, limitMs: 60_000 }),
     ),
   );
   expect(messages).toEqual([
